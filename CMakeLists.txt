@@ -97,7 +97,7 @@ endfunction()
 
 # clang reads only those parts of a precompiled header that a source uses; g++ reads all of it.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  set(SHOAL_LANE_HEADERS HEADERS <host/lanes/lane.hpp> <host/lanes/group/lane_group.hpp> LINKS shoal_base)
+  set(SHOAL_LANE_HEADERS HEADERS <host/engine/lane.hpp> <host/engine/group/lane_group.hpp> LINKS shoal_base)
   shoal_precompiled_headers(libraries)
   shoal_precompiled_headers(lanes ${SHOAL_LANE_HEADERS})
 endif()

@@ -2,21 +2,19 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder base config process modules strategies kafka lanes transactions dashboard management node
-               sharding sources deployment application tracing control rehearsal backup)
+foreach(folder base config api dashboard http process modules strategies kafka engine transactions node
+               sharding sources deployment application storage loading services features)
   add_subdirectory(${folder})
 endforeach()
 
-shoal_library(shoal_app PRECOMPILED lanes SOURCES app.cpp feature_list.cpp
-              LINKS shoal_control shoal_management shoal_node shoal_rehearsal shoal_sources shoal_strategies
-                    shoal_transactions)
+shoal_library(shoal_app PRECOMPILED lanes SOURCES app.cpp LINKS shoal_features)
 
 add_subdirectory(command)
 
 # No record and no message passes through these. With less optimization a user's first build is shorter.
-foreach(library app application cluster command command_text config control deployment deployment_core
-                host_sharding module_input node process rehearsal sharding sources strategies
-                transport_keys)
+foreach(library app application cluster command command_text config deployment deployment_core features
+                host_sharding loading module_input node process rehearsal services sharding sources storage
+                strategies transport_keys)
   target_compile_options(shoal_${library} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 

@@ -8,7 +8,7 @@
 
 #include <cstdlib>
 
-#include "host/lanes/turns/crash_report.hpp"
+#include "host/engine/turns/crash_report.hpp"
 
 namespace {
 

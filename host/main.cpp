@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "host/command/command_line.hpp"
-#include "host/control/loading/module_trial.hpp"
-#include "host/rehearsal/child.hpp"
+#include "host/features/rehearsal/child.hpp"
+#include "host/loading/module_trial.hpp"
 #include "host/strategies/serve.hpp"
 
 namespace {

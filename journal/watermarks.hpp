@@ -1,6 +1,6 @@
 #pragma once
 // The event-time progress of one shard. A watermark W is a Unix time in milliseconds, and promises that
-// nothing with a time below W follows. host/lanes/watermarks.md describes the protocol.
+// nothing with a time below W follows. host/features/event_time/README.md describes the protocol.
 
 #include <cstdint>
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "host/api/application.hpp"
 #include "host/config/document.hpp"
-#include "host/management/api/application.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::application {

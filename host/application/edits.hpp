@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
+#include "host/api/modules_api.hpp"
 #include "host/application/draft.hpp"
-#include "host/management/api/modules_api.hpp"
 
 namespace shoal::application {
 

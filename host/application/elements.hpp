@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "host/api/application.hpp"
 #include "host/config/document.hpp"
-#include "host/management/api/application.hpp"
 
 namespace shoal::application {
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
+#include "host/api/callback.hpp"
+#include "host/api/modules_api.hpp"
 #include "host/application/applies.hpp"
-#include "host/management/api/callback.hpp"
-#include "host/management/api/modules_api.hpp"
 
 namespace shoal::application {
 

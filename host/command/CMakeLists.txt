@@ -20,7 +20,7 @@ shoal_library(shoal_command_text
     output/strategy_text.cpp
     output/text_table.cpp
     output/why_text.cpp
-  LINKS shoal_config shoal_management_routes nlohmann_json::nlohmann_json
+  LINKS shoal_config shoal_api nlohmann_json::nlohmann_json
 )
 
 # Generates a project from sampled records, without any I/O.
@@ -94,8 +94,6 @@ shoal_library(shoal_command
     demo/supervisor.cpp
     watch_command.cpp
     why_command.cpp
-  LINKS shoal_app shoal_application shoal_backup shoal_command_text shoal_config shoal_control shoal_feed
-        shoal_journal shoal_management shoal_modules shoal_process shoal_scaffold shoal_strategies
-        shoal_transport_keys
+  LINKS shoal_app shoal_command_text shoal_feed shoal_scaffold
 )
 target_link_libraries(shoal_command PRIVATE CLI11::CLI11 spdlog::spdlog)

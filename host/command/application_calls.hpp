@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "host/api/application.hpp"
 #include "host/command/client.hpp"
 #include "host/command/process_context.hpp"
 #include "host/config/document.hpp"
-#include "host/management/api/application.hpp"
 
 namespace shoal::command {
 

@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "cluster/sharding/protocol/policy.hpp"
+#include "host/api/json_text.hpp"
+#include "host/api/percent.hpp"
 #include "host/config/duration.hpp"
-#include "host/management/api/json_text.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

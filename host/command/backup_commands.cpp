@@ -7,20 +7,20 @@
 #include <chrono>
 #include <iostream>
 
-#include "host/backup/backup.hpp"
-#include "host/backup/stored_application.hpp"
+#include "host/api/journal.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "host/control/memory/memory_limit.hpp"
-#include "host/control/storage/journal.hpp"
-#include "host/management/api/journal.hpp"
+#include "host/features/backup/backup.hpp"
+#include "host/features/backup/stored_application.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
+#include "host/process/memory_limit.hpp"
+#include "host/storage/journal.hpp"
 #include "journal/application_type.hpp"
 
 namespace shoal::command {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "host/api/json_codec.hpp"
+#include "host/api/problem_document.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/problem_document.hpp"
-#include "host/management/http/http_client.hpp"
+#include "host/http/http_client.hpp"
 
 namespace shoal::command {
 namespace {

@@ -9,8 +9,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "host/api/endpoint.hpp"
 #include "host/command/output/watch.hpp"
-#include "host/management/api/endpoint.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {

@@ -3,14 +3,14 @@
 #include <chrono>
 #include <iostream>
 
+#include "host/api/akka.hpp"
+#include "host/api/health.hpp"
 #include "host/command/application_calls.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/cluster_text.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/pages.hpp"
-#include "host/management/api/akka.hpp"
-#include "host/management/api/health.hpp"
 
 namespace shoal::command {
 namespace {

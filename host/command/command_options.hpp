@@ -8,11 +8,11 @@
 #include <map>
 #include <string>
 
+#include "host/api/parameters.hpp"
+#include "host/api/promotion.hpp"
 #include "host/command/client.hpp"
 #include "host/command/command.hpp"
 #include "host/command/configuration.hpp"
-#include "host/management/api/parameters.hpp"
-#include "host/management/api/promotion.hpp"
 
 namespace shoal::command {
 

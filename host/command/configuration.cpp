@@ -7,17 +7,17 @@
 #include <iterator>
 #include <utility>
 
+#include "host/api/json_codec.hpp"
 #include "host/app.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/config/explain.hpp"
-#include "host/control/start_check.hpp"
 #include "host/kafka/client_config.hpp"
-#include "host/management/api/json_codec.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/version.hpp"
+#include "host/services/start_check.hpp"
 
 namespace shoal::command {
 

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "host/api/percent.hpp"
 #include "host/command/application_calls.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
@@ -22,7 +23,6 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

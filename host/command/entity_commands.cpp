@@ -6,7 +6,7 @@
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/entity_text.hpp"
-#include "host/management/http/idempotency_key.hpp"
+#include "host/http/idempotency_key.hpp"
 
 namespace shoal::command {
 namespace {

@@ -5,13 +5,13 @@
 #include <set>
 #include <utility>
 
+#include "host/api/entities.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/open_journal.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
-#include "host/control/api/journal_text.hpp"
-#include "host/management/api/entities.hpp"
+#include "host/features/inspection/journal_text.hpp"
 #include "journal/entity_records.hpp"
 #include "journal/writer.hpp"
 #include "shoal/base/assert.hpp"

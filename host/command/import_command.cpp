@@ -10,15 +10,15 @@
 #include <memory>
 #include <system_error>
 
+#include "host/api/json_codec.hpp"
+#include "host/api/json_text.hpp"
+#include "host/api/percent.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/long_task.hpp"
 #include "host/command/output/edit_text.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/json_text.hpp"
-#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -7,7 +7,7 @@
 #include "host/command/journal_json.hpp"
 #include "host/command/open_journal.hpp"
 #include "host/command/output/report.hpp"
-#include "host/control/api/journal_text.hpp"
+#include "host/features/inspection/journal_text.hpp"
 #include "host/process/exit_code.hpp"
 #include "journal/file/compaction.hpp"
 #include "journal/hex.hpp"

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <iostream>
 
-#include "host/backup/stored_application.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
@@ -15,10 +14,11 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/names.hpp"
 #include "host/config/secret_files.hpp"
-#include "host/control/storage/kafka_requirements.hpp"
+#include "host/features/backup/stored_application.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
 #include "host/process/exit_code.hpp"
+#include "host/storage/kafka_requirements.hpp"
 
 namespace shoal::command {
 namespace {

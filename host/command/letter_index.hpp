@@ -12,7 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "host/management/api/letter_causes.hpp"
+#include "host/api/letter_causes.hpp"
 
 namespace shoal::command {
 

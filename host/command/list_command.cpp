@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <iostream>
 
+#include "host/api/json_codec.hpp"
+#include "host/api/listing.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/long_task.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/listing.hpp"
 
 namespace shoal::command {
 namespace {

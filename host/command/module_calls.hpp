@@ -4,8 +4,8 @@
 #include <chrono>
 #include <functional>
 
+#include "host/api/modules.hpp"
 #include "host/command/client.hpp"
-#include "host/management/api/modules.hpp"
 
 namespace shoal::command {
 

@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "host/api/json_codec.hpp"
 #include "host/command/application_calls.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
@@ -14,8 +15,7 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/http/call_openapi.hpp"
+#include "host/http/call_openapi.hpp"
 #include "host/modules/check.hpp"
 #include "host/modules/module_interface.hpp"
 #include "host/process/version.hpp"

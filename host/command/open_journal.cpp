@@ -3,8 +3,8 @@
 #include <system_error>
 #include <utility>
 
-#include "host/backup/stored_application.hpp"
-#include "host/control/storage/file_journal.hpp"
+#include "host/features/backup/stored_application.hpp"
+#include "host/storage/file_journal.hpp"
 
 namespace shoal::command {
 

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
+#include "host/api/json_codec.hpp"
+#include "host/api/parameters.hpp"
 #include "host/command/client.hpp"
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/terminal.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/parameters.hpp"
 
 namespace shoal::command {
 

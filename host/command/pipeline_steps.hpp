@@ -1,14 +1,15 @@
 #pragma once
-// PipelineSteps takes all shards of a pipeline through the steps of a reset (see host/lanes/resetting.md).
-// Each function fails unless every shard of every type has confirmed the step.
+// PipelineSteps takes all shards of a pipeline through the steps of a reset (see
+// host/features/repair/resetting.md). Each function fails unless every shard of every type has confirmed the
+// step.
 
 #include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
 
+#include "host/api/sources.hpp"
 #include "host/command/client.hpp"
-#include "host/management/api/sources.hpp"
 
 namespace shoal::command {
 

@@ -9,7 +9,7 @@
 
 #include "host/config/explain.hpp"
 #include "host/config/schema.hpp"
-#include "host/management/routes/metrics.hpp"
+#include "host/features/diagnostics/routes/metrics.hpp"
 
 namespace shoal::command {
 namespace {

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <iostream>
 
+#include "host/api/percent.hpp"
+#include "host/api/rehearsal.hpp"
 #include "host/command/application_calls.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
@@ -11,8 +13,6 @@
 #include "host/command/module_calls.hpp"
 #include "host/command/output/progress_line.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/percent.hpp"
-#include "host/management/api/rehearsal.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/random_number.hpp"
 

@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 
+#include "host/api/replicas.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/replicas.hpp"
 
 namespace shoal::command {
 

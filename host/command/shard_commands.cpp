@@ -2,11 +2,11 @@
 
 #include <iostream>
 
+#include "host/api/percent.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/shards_text.hpp"
-#include "host/management/api/percent.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

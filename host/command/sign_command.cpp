@@ -6,14 +6,14 @@
 #include <iostream>
 #include <set>
 
-#include "host/backup/stored_application.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/control/storage/revision_log.hpp"
+#include "host/features/backup/stored_application.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
+#include "host/storage/revision_log.hpp"
 
 namespace shoal::command {
 namespace {

@@ -6,14 +6,14 @@
 #include <iostream>
 #include <map>
 
+#include "host/api/blockages.hpp"
+#include "host/api/json_codec.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/long_task.hpp"
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/blockages.hpp"
-#include "host/management/api/json_codec.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "host/api/sources.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/entity_text.hpp"
@@ -16,7 +17,6 @@
 #include "host/command/output/text_table.hpp"
 #include "host/command/pipeline_steps.hpp"
 #include "host/config/timestamp.hpp"
-#include "host/management/api/sources.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/stop_signals.hpp"
 

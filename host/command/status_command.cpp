@@ -1,10 +1,10 @@
 // `shoal status`.
 
+#include "host/api/health.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/event_time_text.hpp"
 #include "host/command/output/status_text.hpp"
-#include "host/management/api/health.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -6,11 +6,11 @@
 #include <iostream>
 #include <utility>
 
+#include "host/api/json_codec.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/strategy_text.hpp"
-#include "host/management/api/json_codec.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/strategies/ask_file.hpp"
 #include "shoal/allocation_json.hpp"

@@ -7,7 +7,7 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/config/duration.hpp"
-#include "host/management/http/token_file.hpp"
+#include "host/http/token_file.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "host/api/overview.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/client.hpp"
 #include "host/command/command_line.hpp"
@@ -10,7 +11,6 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/top_view.hpp"
 #include "host/command/output/watch.hpp"
-#include "host/management/api/overview.hpp"
 
 namespace shoal::command {
 namespace {

@@ -1,10 +1,10 @@
 // `shoal type`: resumes a type that has stopped taking input.
 
+#include "host/api/types.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/entity_text.hpp"
-#include "host/management/api/types.hpp"
 
 #include <iostream>
 

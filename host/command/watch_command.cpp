@@ -7,14 +7,14 @@
 #include <string>
 #include <utility>
 
+#include "host/api/json_codec.hpp"
+#include "host/api/percent.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/terminal.hpp"
 #include "host/command/output/turn_text.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <string>
 
+#include "host/api/why.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/why_text.hpp"
-#include "host/management/api/why.hpp"
 
 namespace shoal::command {
 

@@ -15,7 +15,7 @@ foreach(file path IN ZIP_LISTS FILES PATHS)
   string(APPEND entries "      {\"${file}\", \"${bytes}\"sv, ${is_gzipped}},\n")
 endforeach()
 
-file(WRITE ${OUTPUT} "#include \"host/management/http/dashboard_files.hpp\"
+file(WRITE ${OUTPUT} "#include \"host/http/dashboard_files.hpp\"
 
 std::span<const shoal::management::DashboardFile> shoal::management::dashboard_files() {
   using namespace std::string_view_literals;

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
+#include "host/api/health_issue.hpp"
 #include "host/deployment/follower.hpp"
 #include "host/deployment/store.hpp"
 #include "host/deployment/transitions.hpp"
-#include "host/management/api/health_issue.hpp"
 
 namespace shoal::deployment {
 

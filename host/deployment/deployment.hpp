@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "host/api/modules_api.hpp"
 #include "host/deployment/peers.hpp"
-#include "host/management/api/modules_api.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::deployment {

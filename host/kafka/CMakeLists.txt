@@ -29,7 +29,7 @@ shoal_library(shoal_kafka
     topic_sample.cpp
     topics.cpp
     transactional_producer.cpp
-  LINKS shoal_config shoal_journal_kafka shoal_management_routes Threads::Threads)
+  LINKS shoal_config shoal_journal_kafka shoal_api Threads::Threads)
 target_link_libraries(shoal_kafka PRIVATE shoal_rdkafka spdlog::spdlog)
 
 add_subdirectory(feed)

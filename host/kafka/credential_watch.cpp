@@ -8,10 +8,10 @@
 #include <fstream>
 #include <utility>
 
+#include "host/api/issue_text.hpp"
 #include "host/config/secret_files.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/handle_config.hpp"
-#include "host/management/api/issue_text.hpp"
 #include "journal/kafka/kafka_credentials.hpp"
 #include "journal/kafka/kafka_requests.hpp"
 

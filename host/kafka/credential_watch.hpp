@@ -12,8 +12,8 @@
 #include <thread>
 #include <vector>
 
+#include "host/api/check.hpp"
 #include "host/config/config.hpp"
-#include "host/management/api/check.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::kafka {

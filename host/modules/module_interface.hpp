@@ -6,7 +6,7 @@
 #include <string>
 
 #include "host/config/config.hpp"
-#include "host/management/http/call_openapi.hpp"
+#include "host/http/call_openapi.hpp"
 #include "host/modules/host_table.hpp"
 #include "shoal/base/result.hpp"
 

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "host/management/api/cluster_api.hpp"
+#include "host/api/cluster_api.hpp"
 
 namespace shoal::node {
 

@@ -26,8 +26,8 @@
 
 #include "cluster/membership/membership.hpp"
 #include "cluster/transport/transport.hpp"
-#include "host/management/api/cluster_api.hpp"
-#include "host/management/api/cluster_status.hpp"
+#include "host/api/cluster_api.hpp"
+#include "host/api/cluster_status.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_history.hpp"
 #include "host/node/members.hpp"

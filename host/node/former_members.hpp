@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "host/management/api/cluster_api.hpp"
+#include "host/api/cluster_api.hpp"
 
 namespace shoal::node {
 

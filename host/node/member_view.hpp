@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "cluster/membership/membership.hpp"
-#include "host/management/api/cluster_api.hpp"
+#include "host/api/cluster_api.hpp"
 
 namespace shoal::node {
 

@@ -9,8 +9,8 @@
 
 #include <string>
 
+#include "host/api/cluster_api.hpp"
 #include "host/config/config.hpp"
-#include "host/management/api/cluster_api.hpp"
 #include "host/node/cluster_node.hpp"
 #include "journal/ids.hpp"
 

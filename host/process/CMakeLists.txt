@@ -5,6 +5,7 @@ shoal_library(shoal_process
     log_line.cpp
     log_writer.cpp
     logging.cpp
+    memory_limit.cpp
     process_status.cpp
     service_notifier.cpp
     stop_guard.cpp

@@ -1,7 +1,7 @@
 #pragma once
 // read_process_status reads the resource usage and limits of this process from /proc. [any-thread]
 
-#include "host/management/api/status.hpp"
+#include "host/api/status.hpp"
 
 namespace shoal::process {
 

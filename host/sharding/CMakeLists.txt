@@ -11,5 +11,5 @@ shoal_library(shoal_host_sharding PRECOMPILED lanes
     sharding_thread.cpp
     sharding_view.cpp
     strategy_asks.cpp
-  LINKS shoal_journal shoal_lanes shoal_node shoal_sharding)
+  LINKS shoal_journal shoal_engine shoal_node shoal_sharding)
 target_link_libraries(shoal_host_sharding PRIVATE spdlog::spdlog)

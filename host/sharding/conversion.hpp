@@ -4,7 +4,7 @@
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"
-#include "host/lanes/group/type_directory.hpp"
+#include "host/engine/group/type_directory.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::host_sharding {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 #include "host/sharding/conversion.hpp"
 
 namespace shoal::host_sharding {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "cluster/sharding/health/stall_watch.hpp"
-#include "host/lanes/group/lane_group.hpp"
+#include "host/engine/group/lane_group.hpp"
 
 namespace shoal::host_sharding {
 

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "cluster/sharding/protocol/readers.hpp"
-#include "host/lanes/group/lane_group.hpp"
+#include "host/engine/group/lane_group.hpp"
 #include "host/sharding/offered_types.hpp"
 
 namespace shoal::host_sharding {

@@ -24,7 +24,7 @@
 
 #include "cluster/sharding/allocation/load.hpp"
 #include "cluster/sharding/protocol/region.hpp"
-#include "host/lanes/group/lane_group.hpp"
+#include "host/engine/group/lane_group.hpp"
 
 namespace shoal::host_sharding {
 

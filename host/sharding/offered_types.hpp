@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "cluster/sharding/sharding.hpp"
-#include "host/lanes/group/lane_group.hpp"
+#include "host/engine/group/lane_group.hpp"
 
 namespace shoal::host_sharding {
 

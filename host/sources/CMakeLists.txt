@@ -28,4 +28,4 @@ shoal_library(shoal_sources PRECOMPILED lanes
     start_offsets.cpp
     topic_finder.cpp
     topic_watch.cpp
-  LINKS shoal_kafka shoal_lanes shoal_process)
+  LINKS shoal_engine shoal_host_sharding shoal_kafka shoal_process)

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "host/base/alarm.hpp"
-#include "host/lanes/lane.hpp"
-#include "host/lanes/turns/turn_identity.hpp"
+#include "host/engine/lane.hpp"
+#include "host/engine/turns/turn_identity.hpp"
 #include "host/sources/source_message.hpp"
 
 namespace shoal::sources {

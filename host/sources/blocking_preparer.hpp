@@ -6,9 +6,9 @@
 #include <memory>
 
 #include "host/config/config.hpp"
-#include "host/lanes/context/lane_options.hpp"
-#include "host/lanes/group/lane_group.hpp"
-#include "host/lanes/intake/record_preparer.hpp"
+#include "host/engine/context/lane_options.hpp"
+#include "host/engine/group/lane_group.hpp"
+#include "host/engine/partitions/record_preparer.hpp"
 
 namespace shoal::sources {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "host/lanes/intake/topic_proof.hpp"
+#include "host/engine/partitions/topic_proof.hpp"
 
 namespace shoal::sources {
 

@@ -5,8 +5,8 @@
 
 #include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/lanes/context/lane_options.hpp"
-#include "host/lanes/messages/output_tag.hpp"
+#include "host/engine/context/lane_options.hpp"
+#include "host/engine/messages/output_tag.hpp"
 #include "host/process/problems.hpp"
 #include "journal/ids.hpp"
 

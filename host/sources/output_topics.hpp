@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "host/config/config.hpp"
-#include "host/lanes/messages/dead_letter_routes.hpp"
-#include "host/lanes/messages/outbox.hpp"
-#include "host/lanes/turns/sink_names.hpp"
+#include "host/engine/messages/dead_letter_routes.hpp"
+#include "host/engine/messages/outbox.hpp"
+#include "host/engine/turns/sink_names.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sources {

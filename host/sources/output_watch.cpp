@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 
 namespace shoal::sources {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "host/api/check.hpp"
+#include "host/api/status.hpp"
 #include "host/base/alarm.hpp"
-#include "host/management/api/check.hpp"
-#include "host/management/api/status.hpp"
 #include "host/sources/lazy_topic.hpp"
 #include "host/sources/progress_watch.hpp"
 #include "host/sources/source.hpp"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/intake/source_plan.hpp"
+#include "host/engine/partitions/source_plan.hpp"
 
 namespace shoal::sources {
 

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "host/lanes/ledgers/backoff.hpp"
+#include "host/base/backoff.hpp"
 
 namespace shoal::sources {
 

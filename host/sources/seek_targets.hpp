@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "host/api/sources.hpp"
 #include "host/kafka/topics.hpp"
-#include "host/management/api/sources.hpp"
 
 namespace shoal::sources {
 

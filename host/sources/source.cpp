@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
 

@@ -22,8 +22,8 @@
 #include <vector>
 
 #include "host/config/topic_pattern.hpp"
+#include "host/engine/partitions/source_plan.hpp"
 #include "host/kafka/group_assignment.hpp"
-#include "host/lanes/intake/source_plan.hpp"
 #include "host/sources/input_times.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/misplaced_records.hpp"

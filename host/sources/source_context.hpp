@@ -12,9 +12,9 @@
 #include "host/config/current_config.hpp"
 #include "host/config/memory_budget.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/engine/group/lane_group.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/kafka/topics.hpp"
-#include "host/lanes/group/lane_group.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "host/sources/output_topics.hpp"
 

@@ -17,10 +17,10 @@
 #include <thread>
 #include <vector>
 
+#include "host/api/check.hpp"
+#include "host/api/sources.hpp"
+#include "host/api/status.hpp"
 #include "host/base/alarm.hpp"
-#include "host/management/api/check.hpp"
-#include "host/management/api/sources.hpp"
-#include "host/management/api/status.hpp"
 #include "host/sources/commit_note.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/group_memberships.hpp"

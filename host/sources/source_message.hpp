@@ -3,7 +3,7 @@
 // looks up that message in the entity type.
 
 #include "host/config/config.hpp"
-#include "host/lanes/intake/preparation.hpp"
+#include "host/engine/partitions/preparation.hpp"
 #include "host/modules/entity_type.hpp"
 #include "shoal/base/result.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "host/lanes/intake/pending_forwards.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
+#include "host/engine/partitions/pending_forwards.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/messages/lane_clock.hpp"
+#include "host/engine/messages/lane_clock.hpp"
 #include "host/sources/partition_name.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 

@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/engine/partitions/source_plan.hpp"
 #include "host/kafka/topics.hpp"
-#include "host/lanes/intake/source_plan.hpp"
 #include "host/sources/group_watch.hpp"
 #include "host/sources/progress_watch.hpp"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "host/management/api/check.hpp"
-#include "host/management/api/status.hpp"
+#include "host/api/check.hpp"
+#include "host/api/status.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/source.hpp"
 

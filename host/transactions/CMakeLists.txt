@@ -3,4 +3,4 @@ shoal_library(shoal_transactions
     transaction_client.cpp
     transaction_protocol.cpp
     transaction_thread.cpp
-  LINKS shoal_kafka shoal_lanes)
+  LINKS shoal_kafka shoal_engine)

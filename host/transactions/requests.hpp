@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "host/lanes/messages/transaction_port.hpp"
+#include "host/engine/messages/transaction_port.hpp"
 
 namespace shoal::transactions {
 

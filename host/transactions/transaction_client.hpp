@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/engine/turns/sink_names.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/kafka/transactional_producer.hpp"
-#include "host/lanes/turns/sink_names.hpp"
 #include "host/transactions/requests.hpp"
 
 namespace shoal::transactions {

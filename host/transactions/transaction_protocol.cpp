@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <span>
 
-#include "host/lanes/ledgers/backoff.hpp"
+#include "host/base/backoff.hpp"
 #include "journal/hex.hpp"
 #include "shoal/base/assert.hpp"
 

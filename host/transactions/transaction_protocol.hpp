@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/messages/transaction_port.hpp"
+#include "host/engine/messages/transaction_port.hpp"
 #include "host/transactions/requests.hpp"
 
 namespace shoal::transactions {

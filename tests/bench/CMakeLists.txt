@@ -63,7 +63,7 @@ target_link_libraries(bench_plan PRIVATE mimalloc shoal_sharding shoal_strategie
 
 add_executable(bench_overview overview.cpp)
 target_link_options(bench_overview PRIVATE "LINKER:--no-as-needed")
-target_link_libraries(bench_overview PRIVATE mimalloc shoal_management_routes shoal_options)
+target_link_libraries(bench_overview PRIVATE mimalloc shoal_routes shoal_options)
 
 add_executable(bench_transport transport_rows.cpp)
 target_link_options(bench_transport PRIVATE "LINKER:--no-as-needed")

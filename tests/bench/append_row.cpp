@@ -5,8 +5,8 @@
 #include <array>
 #include <string>
 
-#include "host/lanes/durable/checkpoint.hpp"
-#include "host/lanes/intake/source_reader.hpp"
+#include "host/engine/partitions/source_reader.hpp"
+#include "host/engine/shard_log/checkpoint.hpp"
 #include "journal/record_codec.hpp"
 #include "journal_rows.hpp"
 #include "local_module.h"

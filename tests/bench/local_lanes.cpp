@@ -8,8 +8,8 @@
 #include <random>
 #include <thread>
 
+#include "host/features/lane_parts.hpp"
 #include "host/kafka/partitioner.hpp"
-#include "host/lanes/lane_parts.hpp"
 #include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 #include "host/modules/registry.hpp"
 #include "journal/file/log_thread.hpp"
 #include "journal/file/posix_storage.hpp"

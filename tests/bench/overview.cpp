@@ -5,8 +5,8 @@
 #include <ctime>
 #include <functional>
 
-#include "host/management/http/router.hpp"
-#include "tests/unit/host/management/large_cluster.hpp"
+#include "host/http/router.hpp"
+#include "tests/unit/host/http/large_cluster.hpp"
 
 int main() {
   using namespace shoal::management;

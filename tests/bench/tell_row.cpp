@@ -8,7 +8,7 @@
 #include <cstring>
 #include <thread>
 
-#include "host/lanes/messages/entity_ref.hpp"
+#include "host/engine/messages/entity_ref.hpp"
 #include "local_rows.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/waiting.hpp"

@@ -1,6 +1,6 @@
 # Earlier releases, and a next one. See README.md.
 add_library(compat_samples OBJECT formats.cpp)
-target_link_libraries(compat_samples PUBLIC shoal_backup shoal_control shoal_options)
+target_link_libraries(compat_samples PUBLIC shoal_backup shoal_features shoal_options)
 add_executable(compat_formats)
 target_link_libraries(compat_formats PRIVATE compat_samples)
 shoal_add_module(compat_shelf SOURCES shelf_module.cpp LINKS shoal::json shoal::msgpack)

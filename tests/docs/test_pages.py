@@ -66,7 +66,7 @@ class Tree(unittest.TestCase):
             texts = (path.read_text(encoding="utf-8") for path in paths)
             return {name for text in texts for name in re.findall(pattern, text, re.M)}
 
-        table = ROOT / "host/management/api/issue_codes.cpp"
+        table = ROOT / "host/api/issue_codes.cpp"
         listed = found(r'\.code = "(\w+)"', table)
         used = found(r'\.code = "(\w+)"', *(path for path in ROOT.glob("host/**/*.cpp") if path != table))
         used |= found(r'"([a-z_]+)"', ROOT / "cluster/sharding/protocol/health_issue.hpp")

@@ -1,5 +1,5 @@
 // The names of blockages, as an operator passes them to `shoal skip`.
-#include "host/lanes/telemetry/blockage.hpp"
+#include "host/engine/counters/blockage.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "host/api/json_codec.hpp"
 #include "host/command/output/application_text.hpp"
 #include "host/command/output/cluster_text.hpp"
 #include "host/command/output/entity_text.hpp"
@@ -11,7 +12,6 @@
 #include "host/command/output/shards_text.hpp"
 #include "host/command/output/status_text.hpp"
 #include "host/command/output/strategy_text.hpp"
-#include "host/management/api/json_codec.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

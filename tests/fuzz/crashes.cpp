@@ -1,5 +1,5 @@
 // A list of crashes and a trace note: whatever is accepted survives being encoded again.
-#include "host/lanes/ledgers/turn_trace.hpp"
+#include "host/engine/turns/turn_trace.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

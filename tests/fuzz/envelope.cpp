@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/messages/outgoing_messages.hpp"
+#include "host/engine/messages/outgoing_messages.hpp"
 #include "shoal/base/bytes.hpp"
 #include "target.hpp"
 

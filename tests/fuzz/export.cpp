@@ -2,8 +2,8 @@
 // accepted is encoded so that it reads back, and the result does not depend on the pieces.
 #include <string>
 
-#include "host/backup/erasures.hpp"
-#include "host/backup/export_files.hpp"
+#include "host/features/backup/erasures.hpp"
+#include "host/features/backup/export_files.hpp"
 #include "journal/crc32c.hpp"
 #include "target.hpp"
 

@@ -1,5 +1,5 @@
 // The body of a forwarded record: any bytes give a record, which survives being encoded again.
-#include "host/lanes/turns/forwarded_record.hpp"
+#include "host/engine/turns/forwarded_record.hpp"
 
 #include "target.hpp"
 

@@ -1,10 +1,10 @@
 // The places and cursors of dead letters, their error patterns, and a member's reply with retained letters.
-#include "host/control/letters/letter_places.hpp"
+#include "host/features/dead_letters/letter_places.hpp"
 
 #include <string>
 
-#include "host/control/letters/retained_wire.hpp"
-#include "host/management/api/letter_causes.hpp"
+#include "host/api/letter_causes.hpp"
+#include "host/features/dead_letters/retained_wire.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

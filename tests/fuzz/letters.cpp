@@ -1,6 +1,6 @@
 // Dead letters from another member: whatever is accepted survives being encoded again, and can be replayed.
-#include "host/lanes/turns/letter_wire.hpp"
-#include "host/lanes/turns/replayed_letter.hpp"
+#include "host/engine/turns/replayed_letter.hpp"
+#include "host/features/dead_letters/lane/letter_wire.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

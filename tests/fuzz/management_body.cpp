@@ -2,11 +2,11 @@
 // odd: what a module replied.
 #include <string>
 
-#include "host/management/api/body_codec.hpp"
-#include "host/management/api/captured_turns.hpp"
-#include "host/management/api/json_codec.hpp"
-#include "host/management/api/json_patch.hpp"
-#include "host/management/api/json_text.hpp"
+#include "host/api/body_codec.hpp"
+#include "host/api/captured_turns.hpp"
+#include "host/api/json_codec.hpp"
+#include "host/api/json_patch.hpp"
+#include "host/api/json_text.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

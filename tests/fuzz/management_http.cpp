@@ -2,8 +2,8 @@
 #include <optional>
 #include <string>
 
-#include "host/management/api/body_codec.hpp"
-#include "host/management/http/request_reader.hpp"
+#include "host/api/body_codec.hpp"
+#include "host/http/request_reader.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -3,13 +3,13 @@
 #include <functional>
 #include <string>
 
-#include "host/management/api/types.hpp"
-#include "host/management/http/member_wire.hpp"
-#include "host/management/http/router.hpp"
+#include "host/api/types.hpp"
+#include "host/http/member_wire.hpp"
+#include "host/http/router.hpp"
 #include "host/sources/input_times.hpp"
 #include "target.hpp"
-#include "tests/unit/host/management/fake_coordinator.hpp"
-#include "tests/unit/host/management/fake_host.hpp"
+#include "tests/unit/host/http/fake_coordinator.hpp"
+#include "tests/unit/host/http/fake_host.hpp"
 
 namespace shoal::fuzz {
 namespace {

@@ -3,12 +3,12 @@
 #include <functional>
 #include <string>
 
-#include "host/management/http/dashboard_files.hpp"
-#include "host/management/http/router.hpp"
+#include "host/http/dashboard_files.hpp"
+#include "host/http/router.hpp"
 #include "shoal/abi/entity.h"
 #include "target.hpp"
-#include "tests/unit/host/management/fake_coordinator.hpp"
-#include "tests/unit/host/management/fake_host.hpp"
+#include "tests/unit/host/http/fake_coordinator.hpp"
+#include "tests/unit/host/http/fake_host.hpp"
 
 namespace shoal::fuzz {
 namespace {

@@ -1,7 +1,7 @@
 // A token file, and an Authorization header.
 #include <string>
 
-#include "host/management/http/token_file.hpp"
+#include "host/http/token_file.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "host/management/http/call_openapi.hpp"
+#include "host/http/call_openapi.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

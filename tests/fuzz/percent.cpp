@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <string>
 
-#include "host/management/api/percent.hpp"
+#include "host/api/percent.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -1,6 +1,6 @@
 // A pull and its answer: whatever is accepted survives being encoded again, and neither harms its receiver.
-#include "host/lanes/replicas/change_feed.hpp"
-#include "host/lanes/replicas/replica_follower.hpp"
+#include "host/engine/replicas/change_feed.hpp"
+#include "host/engine/replicas/replica_follower.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -2,7 +2,7 @@
 // read is written so that it reads back the same. Method: read, pack, write, twice.
 #include <string>
 
-#include "host/lanes/remote/wire.hpp"
+#include "host/engine/remote/wire.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace shoal::fuzz {

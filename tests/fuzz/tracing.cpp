@@ -1,6 +1,6 @@
 // A traceparent header, and a collector's response.
-#include "host/management/api/trace_context.hpp"
-#include "host/tracing/otlp.hpp"
+#include "host/api/trace_context.hpp"
+#include "host/features/tracing/otlp.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {

@@ -9,9 +9,9 @@
 #include <random>
 #include <vector>
 #include "host/app.hpp"
-#include "host/control/loading/module_trial.hpp"
-#include "host/lanes/group/lane_group.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/engine/group/lane_group.hpp"
+#include "host/engine/lane.hpp"
+#include "host/loading/module_trial.hpp"
 #include "host/process/logging.hpp"
 #include "host/strategies/serve.hpp"
 

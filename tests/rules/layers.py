@@ -15,70 +15,53 @@ LAYERS = {
 }
 OWN = ("cluster/", "journal/", "host/", "plugins/", "tests/")
 
-# Inside host/: what each folder may include besides itself. Files directly in host/ compose everything, and
-# only `command` knows them. All may include `base`.
+# Inside host/: what each folder may include besides itself, `base`, `api` and `config`. Files directly in
+# host/ compose everything, and only `command` knows them.
+COMMON = ("base", "api", "config")
+RUNTIME = ("engine", "kafka", "modules", "process")
+STORAGE = ("application", "sharding", "sources", "transactions", *RUNTIME)
+SERVICES = ("deployment", "http", "loading", "node", "storage", "strategies", *STORAGE)
 HOST_LAYERS = {
-    "base": (),
-    "config": (),
-    "management": (),
-    "process": ("config", "management"),
-    "modules": ("config", "management", "process"),
-    "strategies": ("config", "management", "modules", "process"),
-    "kafka": ("config", "management", "process"),
-    "lanes": ("config", "kafka", "management", "modules", "process"),
-    "tracing": ("config", "lanes", "management", "process"),
-    "transactions": ("config", "kafka", "lanes"),
-    "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
-    "node": ("config", "management", "modules", "process"),
-    "sharding": ("config", "lanes", "management", "modules", "node", "process", "strategies"),
-    "deployment": ("config", "management", "modules", "process"),
-    "application": ("config", "deployment", "management", "modules", "process"),
-    "control": (
-        "application",
-        "config",
-        "deployment",
-        "kafka",
-        "lanes",
-        "management",
-        "modules",
-        "node",
-        "process",
-        "sharding",
-        "sources",
-        "strategies",
-        "tracing",
-        "transactions",
-    ),
-    "rehearsal": (
-        "config",
-        "control",
-        "deployment",
-        "kafka",
-        "lanes",
-        "management",
-        "modules",
-        "process",
-        "sources",
-        "strategies",
-    ),
-    "backup": ("application", "config", "control", "kafka", "lanes", "process", "sources"),
+    "http": (),
+    "process": (),
+    "modules": ("http", "process"),
+    "strategies": ("modules", "process"),
+    "kafka": ("process",),
+    "engine": RUNTIME,
+    "transactions": ("engine", "kafka"),
+    "node": ("modules", "process"),
+    "sharding": ("engine", "modules", "node", "process", "strategies"),
+    "sources": ("sharding", *RUNTIME),
+    "deployment": ("modules", "process"),
+    "application": ("deployment", "modules", "process"),
+    "storage": STORAGE,
+    "loading": ("application", "deployment", "sources", "strategies", *RUNTIME),
+    "services": SERVICES,
+    "features": ("services", *SERVICES),
     "command": (
-        "",
-        "application",
-        "backup",
-        "config",
-        "control",
-        "kafka",
-        "kafka/feed",
-        "management",
-        "modules",
-        "process",
-        "strategies",
+        *("", "features", "services", "storage", "application"),
+        *("http", "kafka", "kafka/feed", "modules", "process", "strategies"),
     ),
 }
+# The other features that a feature may include. The files directly in features/ list all of them.
+FEATURE_LAYERS = {
+    "applications": ("calls",),
+    "dead_letters": ("calls",),
+    "event_time": ("diagnostics",),
+    "rehearsal": ("repair",),
+    "repair": ("dead_letters",),
+}
+# The subfolders of a feature, and what they may include instead of what the feature may. A lane must not
+# block, and routes run without a host in tests and fuzzers.
+FEATURE_PARTS = {
+    "lane": ("lane", *RUNTIME),
+    "routes": ("routes", "overview", "http"),
+    "overview": ("overview",),
+}
 # The same for the subfolders of a folder. A subfolder that is not listed includes no other.
-TURN_PARTS = ("replicas", "ledgers", "telemetry", "messages", "tables")
-LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", *TURN_PARTS)
+TURN_PARTS = ("replicas", "shard_tables", "counters", "messages")
+LANE_CORE = ("remote", "entities", "shard_log", "eviction", "turns", *TURN_PARTS)
+LANE_PARTS = ("shards", "inputs", "outputs", "context", "partitions", *LANE_CORE)
 INNER_LAYERS = {
     "cluster/sharding": ("arbitration", "coordinator", "allocation", "health", "protocol"),
     "cluster/sharding/coordinator": ("allocation", "arbitration", "health", "protocol"),
@@ -88,27 +71,21 @@ INNER_LAYERS = {
     "host/command": ("output", "scaffold"),
     "host/command/scaffold": ("", "output"),
     "host/command/demo": ("", "output"),
-    "host/control": ("loading", "storage", "memory"),
-    "host/control/api": ("", "health", "letters", "loading", "storage", "memory"),
     "host/kafka/feed": ("",),
-    "host/lanes/group": ("", "run", "send", "context", "intake", *LANE_CORE),
-    "host/lanes": ("run", "send", "context", "intake", *LANE_CORE),
-    "host/lanes/run": ("send", "context", "intake", *LANE_CORE),
-    "host/lanes/send": ("context", "intake", *LANE_CORE),
-    "host/lanes/context": ("intake", *LANE_CORE),
-    "host/lanes/intake": LANE_CORE,
-    "host/lanes/entities": ("durable", "eviction", "turns", *TURN_PARTS),
-    "host/lanes/durable": ("turns", *TURN_PARTS),
-    "host/lanes/remote": ("ledgers", "messages"),
-    "host/lanes/turns": TURN_PARTS,
-    "host/lanes/replicas": ("messages",),
-    "host/lanes/eviction": ("tables",),
-    "host/lanes/ledgers": ("telemetry", "messages", "tables"),
-    "host/lanes/telemetry": ("messages",),
-    "host/management": ("routes", "http", "api"),
-    "host/management/routes": ("overview", "http", "api"),
-    "host/management/overview": ("api",),
-    "host/management/http": ("api",),
+    "host/engine/group": ("", *LANE_PARTS),
+    "host/engine": LANE_PARTS,
+    "host/engine/shards": LANE_PARTS,
+    "host/engine/inputs": ("outputs", "context", "partitions", *LANE_CORE),
+    "host/engine/outputs": ("context", "partitions", *LANE_CORE),
+    "host/engine/context": ("partitions", *LANE_CORE),
+    "host/engine/partitions": LANE_CORE,
+    "host/engine/entities": ("shard_log", "eviction", "turns", *TURN_PARTS),
+    "host/engine/shard_log": ("turns", *TURN_PARTS),
+    "host/engine/remote": ("shard_tables", "messages"),
+    "host/engine/turns": TURN_PARTS,
+    "host/engine/replicas": ("messages",),
+    "host/engine/shard_tables": ("counters", "messages"),
+    "host/engine/counters": ("messages",),
 }
 # Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.
 # All may include the files that lie directly in cluster/ or journal/, and those include no folder.
@@ -134,21 +111,21 @@ LIBRARIES = (
     ("librdkafka/", ("host/kafka/*", "journal/kafka/*"), None),
     ("boost/dll", ("host/modules/*",), 1),
     ("archive", ("host/modules/*",), 1),
-    ("boost/beast", ("host/management/*",), 3),
-    ("boost/asio", ("host/management/*",), 4),
-    ("openssl/", ("host/management/*", "host/modules/*", "journal/kafka/kafka_credentials.cpp"), 5),
+    ("boost/beast", ("host/http/*",), 3),
+    ("boost/asio", ("host/http/*",), 4),
+    ("openssl/", ("host/http/*", "host/modules/*", "journal/kafka/kafka_credentials.cpp"), 5),
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("host/*",), None),
     ("msgpack", ("sdk/include/shoal/msgpack_define.hpp", "sdk/include/shoal/detail/msgpack_library.hpp"), 2),
     ("google/protobuf/", ("plugins/registry/codecs/protobuf_files.*",), 2),
-    ("protozero/", ("host/tracing/*",), 1),
+    ("protozero/", ("host/features/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),
     ("CLI/", ("host/command/*",), None),
     ("spdlog/", ("host/*",), None),
     ("concurrentqueue", ("host/*", "cluster/transport/*"), None),
     ("zlib.h", ("host/kafka/*",), None),
-    ("zstd.h", ("host/lanes/turns/forwarded_record.cpp",), None),
+    ("zstd.h", ("host/engine/turns/forwarded_record.cpp",), None),
     ("sqlite3.h", ("plugins/shopping-cart/*",), 1),
     ("xgboost/", ("plugins/model-serving/*",), 1),
     ("curl/", ("plugins/http/*", "plugins/registry/rest_client.cpp"), 2),
@@ -198,11 +175,29 @@ def folder_of(target):
     return target.split("/")[0] if target.startswith(OWN) else None
 
 
+def part_of(path):
+    """The subfolder of a feature that a file is in; empty where there is none."""
+    return (path.split("/")[3:-1] + [""])[0]
+
+
+def is_allowed_in_feature(path, target):
+    """The rules that apply to a feature's file in addition to those of features/."""
+    (_, feature), (folder, other) = place_of(path), place_of(target)
+    if folder == "features" and other not in (feature, *FEATURE_LAYERS.get(feature, ())):
+        return False
+    place = part_of(target) if folder == "features" else folder
+    return not part_of(path) or place in (*COMMON, *FEATURE_PARTS.get(part_of(path), ()))
+
+
 def is_allowed_inside(top, path, target):
     """Whether a file may include that header of its own top folder."""
     if top != "host" and top not in SIBLING_LAYERS:
         return True
     (outer, inner), (outer_of_target, inner_of_target) = place_of(path), place_of(target)
+    if (top, outer) == ("host", "features") and inner and not is_allowed_in_feature(path, target):
+        return False
+    if top == "host" and outer == outer_of_target == "features":
+        return True
     if outer == outer_of_target:
         layers = INNER_LAYERS.get(f"{top}/{outer}/{inner}".rstrip("/"), ())
         return inner == inner_of_target or inner_of_target in layers
@@ -210,6 +205,8 @@ def is_allowed_inside(top, path, target):
         return outer_of_target in ("", *SIBLING_LAYERS[top].get(outer, ()))
     if not outer or outer_of_target == "base":
         return True
+    if outer in COMMON or outer_of_target in COMMON:
+        return outer not in COMMON
     is_feed = (outer_of_target, inner_of_target) == ("kafka", "feed")
     return ("kafka/feed" if is_feed else outer_of_target) in HOST_LAYERS[outer]
 

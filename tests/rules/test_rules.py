@@ -17,10 +17,10 @@ from tree import Tree
 HEADER = "#pragma once\n// A header of the planted tree.\n"
 CLEAN = {
     "host/README.md": "# host\n",
-    "host/lanes/README.md": "# lanes\n",
-    "host/lanes/ledgers/README.md": "# ledgers\n",
-    "host/lanes/ledgers/offset_ledger.hpp": HEADER + '#include <vector>\n\n#include "shoal/base/ids.hpp"\n',
-    "host/lanes/ledgers/offset_ledger.cpp": "int f(int a) { return a; }\n",
+    "host/engine/README.md": "# lanes\n",
+    "host/engine/shard_tables/README.md": "# ledgers\n",
+    "host/engine/shard_tables/offset_ledger.hpp": HEADER + '#include "shoal/base/ids.hpp"\n',
+    "host/engine/shard_tables/offset_ledger.cpp": "int f(int a) { return a; }\n",
     "host/kafka/README.md": "# kafka\n",
     "host/kafka/producer.cpp": '#include <librdkafka/rdkafka.h>\n#include "host/config/config.hpp"\n',
     "sdk/README.md": "# sdk\n",
@@ -57,20 +57,20 @@ class PlantedViolations(unittest.TestCase):
 
     def test_replaced_terms(self):
         for text in ("bool has_room();\n", "struct TypeShape;\n", "int on_counted_;\n", "void look();\n"):
-            self.expect("term", "host/lanes/lane.cpp", text)
-        self.expect("term", "host/lanes/post_office.cpp", "\n")
-        self.assertEqual(set(), found({"host/lanes/lane.cpp": "int headroom, look_up;  // room\n"}))
+            self.expect("term", "host/engine/lane.cpp", text)
+        self.expect("term", "host/engine/post_office.cpp", "\n")
+        self.assertEqual(set(), found({"host/engine/lane.cpp": "int headroom, look_up;  // room\n"}))
 
     def test_layers_between_folders(self):
         self.expect("layers", "cluster/gossip.cpp", '#include "journal/file/file_log.hpp"\n')
         self.expect("layers", "journal/file/file_log.cpp", '#include "host/config/config.hpp"\n')
         self.expect("layers", "plugins/aircraft/aircraft.cpp", '#include "host/config/config.hpp"\n')
         self.expect("layers", "plugins/aircraft/aircraft.cpp", '#include "shoal/base/result.hpp"\n')
-        self.expect("layers", "sdk/include/shoal/turn.hpp", HEADER + '#include "host/lanes/turns/turn.hpp"\n')
-        self.expect("layers", "host/config/load.cpp", '#include "host/lanes/turns/turn.hpp"\n')
+        self.expect("layers", "sdk/include/shoal/turn.hpp", HEADER + '#include "host/engine/lane.hpp"\n')
+        self.expect("layers", "host/config/load.cpp", '#include "host/engine/turns/turn.hpp"\n')
 
     def test_libraries_have_their_place(self):
-        self.expect("library", "host/lanes/lane.cpp", "#include <librdkafka/rdkafka.h>\n")
+        self.expect("library", "host/engine/lane.cpp", "#include <librdkafka/rdkafka.h>\n")
         self.expect("library", "host/app.cpp", "#include <boost/dll.hpp>\n")
         self.expect("library", "host/command/run.cpp", "#include <boost/asio.hpp>\n")
         self.expect("library", "host/kafka/source.cpp", "#include <zmq.hpp>\n")
@@ -79,8 +79,8 @@ class PlantedViolations(unittest.TestCase):
 
     def test_libraries_are_seen_by_few_files(self):
         text = "#include <boost/beast.hpp>\n"
-        planted = {f"host/management/{name}.cpp": text for name in ("client", "fourth", "server", "stream")}
-        self.assertIn(("library", "host/management/stream.cpp"), found(planted))
+        planted = {f"host/http/{name}.cpp": text for name in ("client", "fourth", "server", "stream")}
+        self.assertIn(("library", "host/http/stream.cpp"), found(planted))
         two = {f"cluster/transport/{name}.cpp": "#include <zmq.hpp>\n" for name in ("socket", "transport")}
         self.assertIn(("library", "cluster/transport/transport.cpp"), found(two))
 
@@ -90,46 +90,70 @@ class PlantedViolations(unittest.TestCase):
         self.expect("sdk-core", "sdk/include/shoal/turn.hpp", HEADER + "#include <msgpack.hpp>\n")
 
     def test_sizes(self):
-        self.expect("line-length", "host/lanes/lane.cpp", "// " + "a" * 108 + "\n")
-        self.expect("file-size", "host/lanes/lane.cpp", "\n" * 501)
-        self.expect("function-size", "host/lanes/lane.cpp", "namespace shoal {\n" + function_of(71) + "}\n")
+        self.expect("line-length", "host/engine/lane.cpp", "// " + "a" * 108 + "\n")
+        self.expect("file-size", "host/engine/lane.cpp", "\n" * 501)
+        self.expect("function-size", "host/engine/lane.cpp", "namespace shoal {\n" + function_of(71) + "}\n")
         self.expect(
-            "function-size", "host/lanes/lane.hpp", HEADER + "class Lane {\n" + function_of(71) + "};\n"
+            "function-size", "host/engine/lane.hpp", HEADER + "class Lane {\n" + function_of(71) + "};\n"
         )
         self.expect("function-size", "tests/x/long.py", "def f():\n" + "    f()\n" * 70)
 
     def test_sizes_allow_what_a_readme_lists(self):
         self.assertNotIn(
-            ("function-size", "host/lanes/lane.cpp"), found({"host/lanes/lane.cpp": function_of(70)})
+            ("function-size", "host/engine/lane.cpp"), found({"host/engine/lane.cpp": function_of(70)})
         )
-        longer = {"host/lanes/lane.cpp": function_of(71)}
-        reason = {"host/lanes/README.md": "# lanes\n\n## Sizes\n- `lane.cpp`: one table.\n"}
-        self.assertNotIn(("function-size", "host/lanes/lane.cpp"), found({**longer, **reason}))
-        empty = {"host/lanes/README.md": "# lanes\n\n## Sizes\n- `lane.cpp`:\n"}
-        self.assertIn(("function-size", "host/lanes/lane.cpp"), found({**longer, **empty}))
+        longer = {"host/engine/lane.cpp": function_of(71)}
+        reason = {"host/engine/README.md": "# lanes\n\n## Sizes\n- `lane.cpp`: one table.\n"}
+        self.assertNotIn(("function-size", "host/engine/lane.cpp"), found({**longer, **reason}))
+        empty = {"host/engine/README.md": "# lanes\n\n## Sizes\n- `lane.cpp`:\n"}
+        self.assertIn(("function-size", "host/engine/lane.cpp"), found({**longer, **empty}))
 
     def test_members_of_a_class_are_defined_in_one_source(self):
         lane = "Result<void> Lane::start() {\n  return Shard::of(1);\n}\n"
-        two = {"host/lanes/lane.cpp": lane, "host/lanes/lane_end.cpp": "Lane::~Lane() {}\n"}
-        self.assertIn(("class-size", "host/lanes/lane.cpp"), found(two))
-        self.assertNotIn(("class-size", "host/lanes/lane.cpp"), found({"host/lanes/lane.cpp": lane}))
-        reason = {"host/lanes/README.md": "# lanes\n\n## Sizes\n- `Lane`: one table.\n"}
-        self.assertNotIn(("class-size", "host/lanes/lane.cpp"), found({**two, **reason}))
+        two = {"host/engine/lane.cpp": lane, "host/engine/lane_end.cpp": "Lane::~Lane() {}\n"}
+        self.assertIn(("class-size", "host/engine/lane.cpp"), found(two))
+        self.assertNotIn(("class-size", "host/engine/lane.cpp"), found({"host/engine/lane.cpp": lane}))
+        reason = {"host/engine/README.md": "# lanes\n\n## Sizes\n- `Lane`: one table.\n"}
+        self.assertNotIn(("class-size", "host/engine/lane.cpp"), found({**two, **reason}))
 
     def test_layers_below_a_folder(self):
-        self.expect("layers", "host/lanes/ledgers/a.cpp", '#include "host/lanes/entities/shard.hpp"\n')
-        self.expect("layers", "host/lanes/entities/a.cpp", '#include "host/lanes/lane.hpp"\n')
+        self.expect("layers", "host/engine/shard_tables/a.cpp", '#include "host/engine/entities/shard.hpp"\n')
+        self.expect("layers", "host/engine/entities/a.cpp", '#include "host/engine/lane.hpp"\n')
         self.expect("layers", "host/kafka/a.cpp", '#include "host/kafka/feed/feed_csv.hpp"\n')
         self.expect("layers", "host/sources/a.cpp", '#include "host/kafka/feed/feed_csv.hpp"\n')
-        self.expect("layers", "host/control/a.cpp", '#include "host/app.hpp"\n')
+        self.expect("layers", "host/services/a.cpp", '#include "host/app.hpp"\n')
         self.expect("layers", "host/base/a.cpp", '#include "host/config/config.hpp"\n')
-        allowed = {"host/lanes/lane.cpp": '#include "host/lanes/entities/shard.hpp"\n'}
-        self.assertNotIn(("layers", "host/lanes/lane.cpp"), found(allowed))
+        allowed = {"host/engine/lane.cpp": '#include "host/engine/entities/shard.hpp"\n'}
+        self.assertNotIn(("layers", "host/engine/lane.cpp"), found(allowed))
+
+    def test_layers_of_features(self):
+        for path, target in (
+            ("engine/a.cpp", "features/expiry/lane/expiry_run.hpp"),
+            ("services/a.cpp", "features/repair/repair.hpp"),
+            ("features/expiry/a.cpp", "features/repair/repair.hpp"),
+            ("features/expiry/a.cpp", "features/feature_list.hpp"),
+            ("features/expiry/a.cpp", "app.hpp"),
+            ("features/repair/lane/a.cpp", "features/repair/repair.hpp"),
+            ("features/repair/lane/a.cpp", "services/host_parts.hpp"),
+            ("features/repair/lane/a.cpp", "sources/source.hpp"),
+            ("features/repair/routes/a.cpp", "engine/lane.hpp"),
+            ("api/a.cpp", "config/config.hpp"),
+        ):
+            self.expect("layers", f"host/{path}", f'#include "host/{target}"\n')
+        for path, target in (
+            ("features/a.cpp", "features/repair/lane/skip_run.hpp"),
+            ("features/repair/a.cpp", "features/repair/lane/skip_run.hpp"),
+            ("features/repair/a.cpp", "features/dead_letters/letter_parts.hpp"),
+            ("features/repair/lane/a.cpp", "engine/lane.hpp"),
+            ("features/repair/routes/a.cpp", "http/route_table.hpp"),
+        ):
+            planted = {f"host/{path}": f'#include "host/{target}"\n'}
+            self.assertNotIn(("layers", f"host/{path}"), found(planted))
 
     def test_only_the_journals_know_their_backends(self):
         for target in ("journal/file/log_thread.hpp", "journal/kafka/kafka_tail.hpp"):
-            self.expect("layers", "host/control/a.cpp", f'#include "{target}"\n')
-        allowed = "host/control/storage/file_journal.cpp"
+            self.expect("layers", "host/services/a.cpp", f'#include "{target}"\n')
+        allowed = "host/storage/file_journal.cpp"
         self.assertNotIn(("layers", allowed), found({allowed: '#include "journal/file/log_thread.hpp"\n'}))
 
     def test_layers_inside_cluster_and_journal(self):
@@ -171,7 +195,7 @@ class PlantedViolations(unittest.TestCase):
         )
 
     def test_pure_files(self):
-        path = "host/lanes/ledgers/offset_ledger.cpp"
+        path = "host/engine/shard_tables/offset_ledger.cpp"
         self.expect("pure", path, "auto now = std::chrono::steady_clock::now();\n")
         self.expect("pure", path, "std::random_device device;\n")
         argument = {path: "void at(std::chrono::steady_clock::time_point now);\n"}
@@ -189,11 +213,11 @@ class PlantedViolations(unittest.TestCase):
         self.assertNotIn(("dead-code", "host/app.cpp"), found(example))
 
     def test_names_goals_and_guards(self):
-        self.expect("name", "host/lanes/utils.cpp", "\n")
+        self.expect("name", "host/engine/utils.cpp", "\n")
         self.expect("name", "host/common/lane.cpp", "\n")
         self.expect("test-goal", "tests/unit/host/lane_test.cpp", "#include <gtest/gtest.h>\nTEST(A, B) {}\n")
-        self.expect("pragma-once", "host/lanes/lane.hpp", "// A header.\n")
-        self.expect("cstdint", "host/lanes/lane.hpp", "#pragma once\nusing Slot = std::uint32_t;\n")
+        self.expect("pragma-once", "host/engine/lane.hpp", "// A header.\n")
+        self.expect("cstdint", "host/engine/lane.hpp", "#pragma once\nusing Slot = std::uint32_t;\n")
 
     def test_folders_have_a_readme(self):
         self.assertIn(("readme", "host/sinks"), found({"host/sinks/sink.cpp": "\n"}))
@@ -208,7 +232,7 @@ class HeadersAlone(unittest.TestCase):
         (self.root / "build/compile_commands.json").write_text("[]")
 
     def check(self, text):
-        path = self.root / "host/lanes/lane.hpp"
+        path = self.root / "host/engine/lane.hpp"
         path.parent.mkdir(parents=True)
         path.write_text(text)
         build = self.root / "build"
@@ -235,10 +259,10 @@ class HeadersAlone(unittest.TestCase):
         self.assertEqual(["journal/log.hpp"], [violation.path for violation in violations])
 
     def test_what_a_source_includes_first_is_left_to_it(self):
-        lane, turn = '#include "host/lanes/lane.hpp"\n', '#include "host/lanes/turns/turn.hpp"\n'
-        tree = Tree({"host/lanes/lane.cpp": f"// A source.\n{lane}{turn}", "tests/turn_test.cpp": turn})
-        self.assertIn("host/lanes/lane.hpp", headers.first_included(tree))
-        self.assertNotIn("host/lanes/turns/turn.hpp", headers.first_included(tree))
+        lane, turn = '#include "host/engine/lane.hpp"\n', '#include "host/engine/turns/turn.hpp"\n'
+        tree = Tree({"host/engine/lane.cpp": f"// A source.\n{lane}{turn}", "tests/turn_test.cpp": turn})
+        self.assertIn("host/engine/lane.hpp", headers.first_included(tree))
+        self.assertNotIn("host/engine/turns/turn.hpp", headers.first_included(tree))
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wno-sign-convers
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {
-    "core": ("cluster/", "journal/", "host/kafka/", "host/lanes/", "host/modules/"),
+    "core": ("cluster/", "journal/", "host/kafka/", "host/engine/", "host/modules/"),
     "host": ("host/",),
 }
 

@@ -13,6 +13,9 @@
 #include <system_error>
 #include <utility>
 
+#include "host/api/akka.hpp"
+#include "host/api/health.hpp"
+#include "host/api/shards.hpp"
 #include "host/command/application_calls.hpp"
 #include "host/command/module_calls.hpp"
 #include "host/command/output/application_text.hpp"
@@ -21,9 +24,6 @@
 #include "host/command/output/text_table.hpp"
 #include "host/kafka/feed/feed_progress.hpp"
 #include "host/kafka/feed/feed_topic.hpp"
-#include "host/management/api/akka.hpp"
-#include "host/management/api/health.hpp"
-#include "host/management/api/shards.hpp"
 
 namespace shoal::command::demo {
 namespace {

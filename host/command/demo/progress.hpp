@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "host/management/api/status.hpp"
+#include "host/api/status.hpp"
 
 namespace shoal::command::demo {
 

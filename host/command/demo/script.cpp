@@ -6,9 +6,9 @@
 #include <map>
 #include <string>
 
+#include "host/api/entities.hpp"
+#include "host/api/health.hpp"
 #include "host/kafka/feed/feed_progress.hpp"
-#include "host/management/api/entities.hpp"
-#include "host/management/api/health.hpp"
 
 namespace shoal::command::demo {
 namespace {

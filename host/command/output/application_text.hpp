@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "host/management/api/application.hpp"
+#include "host/api/application.hpp"
 
 namespace shoal::command {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/cluster.hpp"
+#include "host/api/cluster.hpp"
 
 namespace shoal::command {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/edits.hpp"
+#include "host/api/edits.hpp"
 
 namespace shoal::command {
 

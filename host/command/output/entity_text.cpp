@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "host/api/percent.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "host/api/dead_letters.hpp"
+#include "host/api/entities.hpp"
 #include "host/command/output/watch.hpp"
-#include "host/management/api/dead_letters.hpp"
-#include "host/management/api/entities.hpp"
 
 namespace shoal::command {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "host/api/issue_text.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/issue_text.hpp"
 
 namespace shoal::command {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/event_time.hpp"
+#include "host/api/event_time.hpp"
 
 namespace shoal::command {
 

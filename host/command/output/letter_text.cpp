@@ -4,9 +4,9 @@
 
 #include <vector>
 
+#include "host/api/percent.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/letter_causes.hpp"
+#include "host/api/letter_causes.hpp"
 
 namespace shoal::command {
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "host/api/percent.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "host/management/api/modules.hpp"
+#include "host/api/modules.hpp"
 
 namespace shoal::command {
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "host/api/issue_text.hpp"
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/strategy_text.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "host/management/api/issue_text.hpp"
 
 namespace shoal::command {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "host/api/shards.hpp"
 #include "host/command/output/watch.hpp"
-#include "host/management/api/shards.hpp"
 
 namespace shoal::command {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "host/management/api/strategies.hpp"
+#include "host/api/strategies.hpp"
 
 namespace shoal::command {
 

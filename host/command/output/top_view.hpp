@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/overview.hpp"
+#include "host/api/overview.hpp"
 
 namespace shoal::command {
 

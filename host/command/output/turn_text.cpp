@@ -5,9 +5,9 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "host/api/percent.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/management/api/turns.hpp"
+#include "host/api/turns.hpp"
 
 namespace shoal::command {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "host/management/api/issue_text.hpp"
+#include "host/api/issue_text.hpp"
 
 namespace shoal::command {
 

@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <string>
 
+#include "host/api/issue_text.hpp"
 #include "host/command/output/event_time_text.hpp"
 #include "host/command/output/text_table.hpp"
-#include "host/management/api/issue_text.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {

@@ -1,8 +1,8 @@
 #pragma once
 // `why_frame` formats the output of `shoal why`.
 
+#include "host/api/why.hpp"
 #include "host/command/output/watch.hpp"
-#include "host/management/api/why.hpp"
 
 namespace shoal::command {
 

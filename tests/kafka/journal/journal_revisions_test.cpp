@@ -5,14 +5,14 @@
 #include <cstdlib>
 
 #include "host/config/document_text.hpp"
-#include "host/control/storage/kafka_journal.hpp"
-#include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/process/random_number.hpp"
+#include "host/storage/kafka_journal.hpp"
+#include "host/storage/kafka_shard_logs.hpp"
 #include "journal/kafka/kafka_client.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_requests.hpp"
 #include "tests/unit/host/command/shoal_process.hpp"
-#include "tests/unit/host/control/storage/revision_host.hpp"
+#include "tests/unit/host/storage/revision_host.hpp"
 
 namespace shoal::control {
 namespace {

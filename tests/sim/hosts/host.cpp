@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "host/lanes/lane_parts.hpp"
-#include "host/lanes/messages/hosts.hpp"
+#include "host/engine/messages/hosts.hpp"
+#include "host/features/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"

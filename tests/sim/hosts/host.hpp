@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/group/lane_group.hpp"
-#include "host/lanes/lane.hpp"
-#include "host/lanes/replicas/replica_board.hpp"
+#include "host/engine/group/lane_group.hpp"
+#include "host/engine/lane.hpp"
+#include "host/engine/replicas/replica_board.hpp"
 #include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/replica_oracle.hpp"

@@ -3,7 +3,7 @@
 #include <array>
 #include <memory>
 
-#include "host/lanes/remote/wire.hpp"
+#include "host/engine/remote/wire.hpp"
 #include "journal/fields.hpp"
 #include "journal/ids.hpp"
 #include "shoal/base/bytes.hpp"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cluster/member.hpp"
-#include "host/lanes/messages/envelope.hpp"
+#include "host/engine/messages/envelope.hpp"
 
 namespace shoal::sim::hosts {
 

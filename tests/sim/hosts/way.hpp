@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "host/lanes/remote/homes.hpp"
+#include "host/engine/remote/homes.hpp"
 #include "tests/sim/hosts/hosts_bugs.hpp"
 #include "tests/sim/hosts/sections.hpp"
 #include "tests/sim/world.hpp"

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/entities/type_policy.hpp"
+#include "host/engine/entities/type_policy.hpp"
 #include "tests/sim/hosts/message_oracle.hpp"
 #include "tests/sim/hosts/plan.hpp"
 

@@ -19,7 +19,7 @@ shoal_test(sim_kafka_journal LABEL sim TIMEOUT 300 COMPUTES
 
 # Exports of both logs while they are being written, and imports into both.
 shoal_test(sim_backup LABEL sim TIMEOUT 300 COMPUTES
-           SOURCES backup_world.cpp backup_test.cpp ../../unit/host/backup/export_format_test.cpp
+           SOURCES backup_world.cpp backup_test.cpp ../../unit/host/features/backup/export_format_test.cpp
            LINKS shoal_backup_core shoal_journal_sim)
 
 shoal_quick_tier(sim_journal.log_world sim_kafka_journal.kafka_world)

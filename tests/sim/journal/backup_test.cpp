@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "host/backup/export_files.hpp"
-#include "host/backup/log_filler.hpp"
+#include "host/features/backup/export_files.hpp"
+#include "host/features/backup/log_filler.hpp"
 #include "journal/crc32c.hpp"
 #include "tests/sim/journal/backup_world.hpp"
 #include "tests/sim/seeds.hpp"

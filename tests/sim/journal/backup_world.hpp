@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "host/backup/cut.hpp"
+#include "host/features/backup/cut.hpp"
 #include "journal/journal_tail.hpp"
 #include "journal/lane_log.hpp"
 #include "tests/sim/journal/chance.hpp"

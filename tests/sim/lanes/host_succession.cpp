@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "host/lanes/lane_parts.hpp"
+#include "host/features/lane_parts.hpp"
 
 namespace shoal::sim {
 

@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
-#include "tests/unit/host/lanes/memory_log.hpp"
+#include "tests/unit/host/engine/memory_log.hpp"
 
 namespace shoal::sim {
 

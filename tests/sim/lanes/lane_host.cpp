@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/lane_parts.hpp"
-#include "host/lanes/run/edit_run.hpp"
+#include "host/features/lane_parts.hpp"
+#include "host/features/repair/lane/edit_run.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::sim {

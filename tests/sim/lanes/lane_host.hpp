@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/lane.hpp"
-#include "host/lanes/run/edit_run.hpp"
+#include "host/engine/lane.hpp"
+#include "host/features/repair/lane/edit_run.hpp"
 #include "journal/store/store_queue.hpp"
 #include "tests/sim/journal/fiber.hpp"
 #include "tests/sim/journal/memory_disk.hpp"

@@ -1,6 +1,6 @@
 // The operator and the invariants of runs in which the sink always rejects some emits, and the dead-letter
 // topic some of their letters.
-#include "host/lanes/run/skip_run.hpp"
+#include "host/features/repair/lane/skip_run.hpp"
 #include "tests/sim/lanes/lane_host.hpp"
 #include "tests/sim/lanes/lane_world.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "host/lanes/turns/durable_turn.hpp"
+#include "host/engine/turns/durable_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::sim {

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "host/backup/erasures.hpp"
-#include "host/lanes/durable/shard_journal.hpp"
-#include "host/lanes/turns/turn_effects.hpp"
-#include "tests/unit/host/lanes/durable/journal_fakes.hpp"
+#include "host/engine/shard_log/shard_journal.hpp"
+#include "host/engine/turns/turn_effects.hpp"
+#include "host/features/backup/erasures.hpp"
+#include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
 namespace shoal::lanes::journal_parts_test {
 namespace {

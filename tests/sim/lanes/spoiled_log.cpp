@@ -3,8 +3,8 @@
 #include <utility>
 #include <variant>
 
-#include "host/lanes/ledgers/source_positions.hpp"
-#include "host/lanes/messages/stored_message.hpp"
+#include "host/engine/messages/stored_message.hpp"
+#include "host/engine/shard_tables/source_positions.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/sim/lanes/lane_plan.hpp"

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "host/lanes/ledgers/tell_windows.hpp"
+#include "host/engine/shard_tables/tell_windows.hpp"
 
 namespace shoal::sim::pipelines {
 

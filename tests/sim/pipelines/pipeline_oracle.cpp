@@ -4,7 +4,7 @@
 #include <array>
 #include <charconv>
 
-#include "host/lanes/turns/turn_result.hpp"
+#include "host/engine/turns/turn_result.hpp"
 
 namespace shoal::sim::pipelines {
 

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/messages/message_batch.hpp"
+#include "host/engine/messages/message_batch.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/sim/pipelines/step.hpp"
 

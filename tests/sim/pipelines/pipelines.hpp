@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/context/lane_options.hpp"
-#include "host/lanes/messages/message.hpp"
+#include "host/engine/context/lane_options.hpp"
+#include "host/engine/messages/message.hpp"
 #include "host/modules/registry.hpp"
 #include "tests/sim/pipelines/pipeline_maker.hpp"
 

@@ -1,7 +1,7 @@
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(spdlog REQUIRED)
 
-foreach(folder modules lanes management node tracing transactions)
+foreach(folder modules engine http node features/tracing transactions)
   add_subdirectory(${folder})
 endforeach()
 # Nothing in them has threads.
@@ -10,29 +10,29 @@ if(NOT SHOAL_SANITIZER STREQUAL "thread")
   add_subdirectory(config)
   add_subdirectory(deployment)
   add_subdirectory(kafka)
-  add_subdirectory(rehearsal)
+  add_subdirectory(features/rehearsal)
   add_subdirectory(command)
 endif()
 # The folders whose tests need no program of their own.
 shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
   SOURCES
-    control/storage/journal_lock_test.cpp
-    control/api/crash_monitor_test.cpp
-    control/api/journal_text_test.cpp
-    control/api/replica_monitor_test.cpp
-    control/health/dead_letter_window_test.cpp
-    control/health/issue_log_test.cpp
-    control/health/lag_cause_test.cpp
-    control/health/partition_lag_test.cpp
-    control/health/slow_commits_test.cpp
-    control/health/turn_sampler_test.cpp
-    control/health/watermark_cause_test.cpp
-    control/memory/memory_limit_test.cpp
-    control/memory/memory_pressure_test.cpp
-    control/memory/memory_shedder_test.cpp
-    control/loading/type_policies_test.cpp
-    lanes/group/hang_detector_test.cpp
-    lanes/group/turn_watchdog_test.cpp
+    storage/journal_lock_test.cpp
+    features/crashes/crash_monitor_test.cpp
+    features/inspection/journal_text_test.cpp
+    features/replicas/replica_monitor_test.cpp
+    features/diagnostics/dead_letter_window_test.cpp
+    services/issue_log_test.cpp
+    features/diagnostics/lag_cause_test.cpp
+    features/diagnostics/partition_lag_test.cpp
+    features/diagnostics/slow_commits_test.cpp
+    features/diagnostics/turn_sampler_test.cpp
+    features/event_time/watermark_cause_test.cpp
+    process/memory_limit_test.cpp
+    features/memory/memory_pressure_test.cpp
+    features/memory/memory_shedder_test.cpp
+    loading/type_policies_test.cpp
+    engine/group/hang_detector_test.cpp
+    engine/group/turn_watchdog_test.cpp
     node/node_load_test.cpp
     node/shared_journal_test.cpp
     process/data_directory_test.cpp
@@ -51,11 +51,11 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     sources/progress_watch_test.cpp
     sources/retry_test.cpp
   THREADED
-    control/control_loop_test.cpp
-    control/storage/lane_stores_test.cpp
-    control/loading/module_loading_test.cpp
-    control/start_check_test.cpp
-    lanes/group/lane_group_test.cpp
+    services/control_loop_test.cpp
+    storage/lane_stores_test.cpp
+    loading/module_loading_test.cpp
+    services/start_check_test.cpp
+    engine/group/lane_group_test.cpp
     process/log_writer_test.cpp
     process/logging_test.cpp
     process/process_status_test.cpp
@@ -74,9 +74,9 @@ shoal_test(unit_host_drafts LABEL unit
 
 shoal_test(unit_host_revisions LABEL unit
   SOURCES application/disk_revisions_test.cpp application/revision_test.cpp
-          backup/stored_application_test.cpp command/journal_json_test.cpp
-  THREADED base/worker_test.cpp control/storage/journal_revisions_test.cpp
-  LINKS shoal_control nlohmann_json::nlohmann_json)
+          features/backup/stored_application_test.cpp command/journal_json_test.cpp
+  THREADED base/worker_test.cpp storage/journal_revisions_test.cpp
+  LINKS shoal_features nlohmann_json::nlohmann_json)
 target_compile_definitions(unit_host_revisions PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>")
 add_dependencies(unit_host_revisions shoal)
 

@@ -4,10 +4,10 @@
 
 #include <cstdint>
 
-#include "host/lanes/lane_parts.hpp"
-#include "host/lanes/messages/message.hpp"
-#include "host/lanes/messages/stored_message.hpp"
-#include "host/lanes/turns/turn_identity.hpp"
+#include "host/engine/messages/message.hpp"
+#include "host/engine/messages/stored_message.hpp"
+#include "host/engine/turns/turn_identity.hpp"
+#include "host/features/lane_parts.hpp"
 
 namespace shoal::sim::crashes {
 

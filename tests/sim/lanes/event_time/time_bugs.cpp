@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "host/lanes/intake/partition_time.hpp"
-#include "host/lanes/turns/forwarded_record.hpp"
+#include "host/engine/partitions/partition_time.hpp"
+#include "host/engine/turns/forwarded_record.hpp"
 
 namespace shoal::sim::event_time {
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include "host/lanes/lane.hpp"
+#include "host/engine/lane.hpp"
 #include "tests/sim/lanes/event_time/time_run.hpp"
 
 namespace shoal::sim::event_time {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "host/lanes/intake/partition_time.hpp"
-#include "host/lanes/lane_parts.hpp"
+#include "host/engine/partitions/partition_time.hpp"
+#include "host/features/lane_parts.hpp"
 
 namespace shoal::sim::event_time {
 

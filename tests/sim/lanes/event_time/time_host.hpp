@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/group/lane_group.hpp"
+#include "host/engine/group/lane_group.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/lanes/event_time/window_type.hpp"
 

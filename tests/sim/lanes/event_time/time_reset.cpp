@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "host/lanes/run/edit_run.hpp"
-#include "host/lanes/run/source_commands.hpp"
+#include "host/features/repair/lane/edit_run.hpp"
+#include "host/features/repair/lane/source_commands.hpp"
 
 namespace shoal::sim::event_time {
 

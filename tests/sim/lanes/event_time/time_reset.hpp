@@ -1,13 +1,13 @@
 #pragma once
 // TimeReset takes the steps of `shoal source seek --to earliest --reset-state` for the whole pipeline (see
-// host/lanes/resetting.md). It repeats a step until each shard has confirmed it.
+// host/features/repair/resetting.md). It repeats a step until each shard has confirmed it.
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 
-#include "host/lanes/run/source_commands.hpp"
+#include "host/features/repair/lane/source_commands.hpp"
 #include "tests/sim/lanes/event_time/time_bugs.hpp"
 
 namespace shoal::sim::event_time {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "cluster/version.hpp"
-#include "host/lanes/turns/letter.hpp"
+#include "host/engine/turns/letter.hpp"
 #include "tests/sim/hosts/sections.hpp"
 #include "tests/sim/lanes/event_time/time_host.hpp"
 #include "tests/sim/lanes/event_time/time_reset.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "host/lanes/run/skip_run.hpp"
+#include "host/features/repair/lane/skip_run.hpp"
 
 namespace shoal::sim::forwarding {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/group/letter_delivery.hpp"
+#include "host/features/dead_letters/lane/letter_delivery.hpp"
 #include "tests/sim/lanes/host_succession.hpp"
 
 namespace shoal::sim::forwarding {

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "host/lanes/turns/turn_identity.hpp"
+#include "host/engine/turns/turn_identity.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::forwarding {

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "host/engine/lane.hpp"
 #include "host/kafka/group_assignment.hpp"
-#include "host/lanes/lane.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
-#include "tests/unit/host/lanes/memory_log.hpp"
+#include "tests/unit/host/engine/memory_log.hpp"
 
 namespace shoal::sim::groups {
 

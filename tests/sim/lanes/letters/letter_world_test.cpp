@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <array>
 
-#include "host/lanes/run/source_commands.hpp"
+#include "host/features/repair/lane/source_commands.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::letters {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "host/lanes/lane_parts.hpp"
+#include "host/features/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"

@@ -16,11 +16,11 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/group/lane_group.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/engine/group/lane_group.hpp"
+#include "host/engine/lane.hpp"
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
-#include "tests/unit/host/lanes/memory_log.hpp"
+#include "tests/unit/host/engine/memory_log.hpp"
 
 namespace shoal::sim::moves {
 

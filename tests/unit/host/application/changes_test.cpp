@@ -9,7 +9,7 @@
 #include <random>
 
 #include "documents.hpp"
-#include "host/management/api/modules.hpp"
+#include "host/api/modules.hpp"
 
 namespace shoal::application {
 namespace {

@@ -16,7 +16,7 @@ shoal_test(test_unit_host_command LABEL unit
     token_commands_test.cpp
     top_view_test.cpp
     usage_test.cpp
-  LINKS shoal_command shoal_management nlohmann_json::nlohmann_json
+  LINKS shoal_command shoal_http shoal_routes nlohmann_json::nlohmann_json
 )
 target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>"
                            SHOAL_MISBEHAVING_MODULE="$<TARGET_FILE:test_module_misbehaving>")

@@ -10,9 +10,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "host/management/server.hpp"
+#include "host/http/server.hpp"
 #include "tests/unit/host/command/shoal_process.hpp"
-#include "tests/unit/host/management/fake_host.hpp"
+#include "tests/unit/host/http/fake_host.hpp"
 
 namespace shoal::command {
 

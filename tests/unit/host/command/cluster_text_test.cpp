@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "host/management/api/json_codec.hpp"
+#include "host/api/json_codec.hpp"
 
 namespace shoal::command {
 namespace {

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/api/json_codec.hpp"
 #include "host/command/output/module_text.hpp"
-#include "host/management/api/json_codec.hpp"
 
 namespace shoal::command {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "shoal/allocation_json.hpp"
 #include "tests/unit/host/command/client_commands.hpp"
-#include "tests/unit/host/management/fake_coordinator.hpp"
+#include "tests/unit/host/http/fake_coordinator.hpp"
 
 namespace shoal::command {
 namespace {

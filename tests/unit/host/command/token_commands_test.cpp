@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/unit/host/command/shoal_process.hpp"
-#include "tests/unit/host/management/token_fixture.hpp"
+#include "tests/unit/host/http/token_fixture.hpp"
 
 namespace shoal::command {
 namespace {

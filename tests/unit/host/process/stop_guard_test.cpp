@@ -9,7 +9,7 @@
 #include <atomic>
 #include <future>
 
-#include "host/control/control_loop.hpp"
+#include "host/services/control_loop.hpp"
 
 namespace shoal::process {
 namespace {

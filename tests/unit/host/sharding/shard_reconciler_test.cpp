@@ -8,8 +8,8 @@
 #include <future>
 
 #include "cluster/sharding/protocol/wire.hpp"
+#include "host/features/lane_parts.hpp"
 #include "host/kafka/partitioner.hpp"
-#include "host/lanes/lane_parts.hpp"
 #include "host/sharding/conversion.hpp"
 #include "tests/unit/cluster/sharding/samples.hpp"
 #include "tests/waiting.hpp"

@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "host/lanes/messages/output_tag.hpp"
+#include "host/engine/messages/output_tag.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::sources {

@@ -5,7 +5,7 @@
 #include <initializer_list>
 #include <memory>
 
-#include "host/lanes/messages/transaction_port.hpp"
+#include "host/engine/messages/transaction_port.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::transactions {

@@ -1,0 +1,109 @@
+#include "host/api/json_text.hpp"
+
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "shoal/detail/json_decoder.hpp"
+
+namespace shoal::management {
+namespace {
+
+constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+constexpr std::string_view space = " \t\r\n";
+
+// Extends the SDK's parser, whose own `skip` stops at 32 levels, and tolerates the unpaired surrogates and
+// huge numbers that nlohmann-json rejects. Malformed text causes a DecodeError.
+class TextParser : public shoal::detail::JsonParser {
+ public:
+  using JsonParser::JsonParser;
+
+  // Consumes a value and returns its text, or an empty view if it is nested deeper than `depth_max`.
+  std::string_view take_value(std::size_t depth_max = SIZE_MAX) {
+    const char* const begin = at_;
+    do {
+      const Kind kind = next().kind;
+      if (kind == Kind::array || kind == Kind::object) open_.push_back({kind});
+      if (open_.size() > depth_max) return {};
+      while (!open_.empty() && !enter_child(open_.back())) open_.pop_back();
+    } while (!open_.empty());
+    return trim_json({begin, at_});
+  }
+
+ private:
+  using Kind = shoal::detail::Token::Kind;
+
+  struct Container {
+    Kind kind;
+    std::uint64_t child_count = 0;
+  };
+
+  // Advances to the container's next value. Returns false at its end.
+  bool enter_child(Container& container) {
+    if (container.kind == Kind::array) return has_element(0, container.child_count++);
+    if (!has_member(0, container.child_count++)) return false;
+    key();
+    return true;
+  }
+
+  std::vector<Container> open_;
+};
+
+}  // namespace
+
+std::string_view without_byte_order_mark(std::string_view text) {
+  return text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0);
+}
+
+Result<void> check_json(std::string_view text, std::size_t depth_max) {
+  if (text.starts_with(byte_order_mark))
+    return error(ErrorCode::invalid_argument, "the JSON has an unexpected byte order mark");
+  try {
+    TextParser parser(text);
+    if (parser.take_value(depth_max).empty())
+      return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels", depth_max);
+    parser.finish();
+  } catch (const DecodeError&) {
+    return error(ErrorCode::invalid_argument, "the text is not one JSON value in UTF-8");
+  }
+  return success();
+}
+
+Result<std::vector<JsonMember>> json_members(std::string_view text) {
+  SHOAL_TRYV(check_json(text));
+  const std::string_view json = trim_json(text);
+  if (!json.starts_with('{')) return error(ErrorCode::invalid_argument, "the JSON value is not an object");
+  return split_object(json);
+}
+
+std::string_view trim_json(std::string_view json) {
+  json.remove_prefix(json.find_first_not_of(space));
+  return json.substr(0, json.find_last_not_of(space) + 1);
+}
+
+Result<std::vector<JsonMember>> split_object(std::string_view json) {
+  TextParser parser(json);
+  parser.next();
+  std::vector<JsonMember> members;
+  std::set<std::string> names;
+  while (parser.has_member(0, members.size())) {
+    std::string name(parser.key());
+    if (!names.insert(name).second)
+      return error(ErrorCode::invalid_argument, "the field \"{}\" appears twice", name);
+    members.push_back({std::move(name), parser.take_value()});
+  }
+  return members;
+}
+
+std::vector<std::string_view> split_array(std::string_view json) {
+  TextParser parser(json);
+  parser.next();
+  std::vector<std::string_view> elements;
+  while (parser.has_element(0, elements.size())) elements.push_back(parser.take_value());
+  return elements;
+}
+
+std::string json_string(std::string_view json) { return std::string(TextParser(json).next().text); }
+
+std::string canonical_json(std::string_view json) { return nlohmann::json::parse(json).dump(); }
+
+}  // namespace shoal::management

@@ -1,0 +1,234 @@
+#include "host/engine/context/shard_table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::lanes {
+
+namespace {
+
+// Returns a shard's share of the limit for all shards, or nullopt if there is no limit.
+std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
+  if (plan.active_max == nullptr) return plan.policy.active_max;
+  const std::uint32_t of_all = plan.active_max->load(std::memory_order_relaxed);
+  if (of_all == 0) return std::nullopt;
+  return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
+}
+
+// The entities' failures are forgotten wherever the shard opens next, as they are after a restart.
+void unpark_all(LaneType& type, ShardId shard) {
+  std::vector<std::string> ids;
+  type.memory->failures.list_parked("", [&](std::string_view id, const FailureBudget::Parked&) {
+    if (type.plan.placement->home(to_bytes(id)) == shard) ids.emplace_back(id);
+    return true;
+  });
+  for (const std::string& id : ids) type.memory->unpark(id);
+}
+
+// The next policy may have no workers or breakers, and nothing would then update their gauges.
+void forget_former_policy(LaneType& type, const TypePolicy& next) {
+  SHOAL_ASSERT(type.readers.empty() && std::ranges::all_of(type.shards, std::logical_not<>()));
+  type.memory->failures = FailureBudget(next.failure);
+  type.memory->is_reopening = false;
+  type.memory->was_reopened = true;
+  if (type.plan.counters == nullptr) return;
+  type.plan.counters->failing_workers = 0;
+  type.plan.counters->open_breakers.publish({});
+}
+
+// A standalone host adds a type's shards before the lane has adopted the first rollout.
+bool opens_before_fallback(const TypePlan& plan) {
+  if (!plan.rollout || !plan.policy.needs_ready_module()) return false;
+  const auto rollout = plan.rollout->current();
+  return rollout && rollout->fallback && !rollout->fallback->is_ready();
+}
+
+}  // namespace
+
+LaneType& ShardTable::add_type(TypePlan plan) {
+  plan.policy.active_max = active_max_of_shard(plan);
+  if (plan.policy.durability == Durability::none) plan.policy.remembered_starts_a_second = 0;
+  const TypeNumber number = plan.type->number;
+  LaneType* const former = types_.find(number);
+  LaneType& type = former != nullptr ? *former : types_.add(number, {});
+  if (former != nullptr) {
+    forget_former_policy(type, plan.policy);
+  } else {
+    type.memory = std::make_unique<TypeMemory>(plan.policy, plan.counters);
+    type.name =
+        std::make_shared<const modules::NamedType>(modules::NamedType{plan.type->name, plan.type->log_name});
+    type.memory->generations.follow({plan.type});
+  }
+  plan.type.reset();
+  type.shards.resize(plan.placement->shard_count());
+  type.plan = std::move(plan);
+  type.memory->is_preparing = !is_prepared(type) || opens_before_fallback(type.plan);
+  std::vector<std::uint64_t> stand_ins;
+  for (ShardId shard{0}; type.plan.policy.has_local_workers() && shard.value < type.shards.size();
+       ++shard.value)
+    stand_ins.push_back(hash_of(Worker::stand_in_id_of(shard)));
+  type.memory->generations.set_stand_ins(std::move(stand_ins));
+  return type;
+}
+
+bool ShardTable::is_prepared(const LaneType& type) const {
+  const Generations& generations = type.memory->generations;
+  const bool awaits_fallback = generations.has_fallback() && !generations.fallback().is_ready();
+  return shared_state_.are_sinks_open &&
+         (shared_state_.replicas == nullptr ||
+          are_complete_for(*shared_state_.replicas, type.name->number)) &&
+         (!type.plan.policy.needs_ready_module() || (generations.are_ready() && !awaits_fallback));
+}
+
+void ShardTable::follow_additions(TypeNumber type, const TypePolicy& policy) {
+  LaneType* found = types_.find(type);
+  if (found == nullptr) return;
+  found->plan.policy.follow_additions(policy);
+  found->for_each_with_readers([&policy](const Shard& shard) {
+    shard.requests().window().set_longest_window_ms(policy.requests.longest_window_ms);
+  });
+}
+
+std::unique_ptr<Shard> ShardTable::make(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                                        std::int64_t now_ns) {
+  const LaneType& of = *types_.find(type);
+  return std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
+                                                of.memory.get(), &shared_state_, of.blocking.get(),
+                                                std::move(journal), now_ns});
+}
+
+Shard& ShardTable::insert(std::unique_ptr<Shard> shard) {
+  std::unique_ptr<Shard>& place = types_.find(shard->type_number())->shards[shard->id().value];
+  SHOAL_ASSERT(place == nullptr);
+  place = std::move(shard);
+  if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
+  return *place;
+}
+
+Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                       std::int64_t now_ns) {
+  return insert(make(type, shard, std::move(journal), now_ns));
+}
+
+Shard& ShardTable::add_reader(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                              std::int64_t now_ns) {
+  return *(types_.find(type)->readers[shard] = make(type, shard, std::move(journal), now_ns));
+}
+
+Shard& ShardTable::promote(TypeNumber type, ShardId shard) {
+  Shard& promoted = insert(std::move(types_.find(type)->readers.extract(shard).mapped()));
+  promoted.promote();
+  return promoted;
+}
+
+void ShardTable::remove_reader(Shard& shard) {
+  retire(std::move(types_.find(shard.type_number())->readers.extract(shard.id()).mapped()));
+}
+
+void ShardTable::retire(std::unique_ptr<Shard> shard) {
+  shared_state_.lists.remove(*shard);
+  shedding_.forget(*shard);
+  shard->begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) { SHOAL_ASSERT(false); });
+  removed_.push_back(std::move(shard));
+}
+
+void ShardTable::free_removed(Turn& turn, const std::function<bool()>& may_go_on) {
+  for (; !removed_.empty(); removed_.pop_front()) {
+    if (!removed_.front()->stop_some(turn, may_go_on)) return;
+    while (!removed_.front()->drop_some()) {
+      if (!may_go_on()) return;
+    }
+    destroy(removed_.front());
+  }
+}
+
+void ShardTable::destroy(std::unique_ptr<Shard>& shard) {
+  shard->throw_away([](const Input&) { SHOAL_ASSERT(false); });
+  shared_state_.lists.remove(*shard);
+  shard.reset();
+}
+
+void ShardTable::destroy_removed(TypeNumber type) {
+  for (std::unique_ptr<Shard>& shard : removed_) {
+    if (shard->type_number() == type) destroy(shard);
+  }
+  std::erase(removed_, nullptr);
+}
+
+void ShardTable::destroy_unlisted() {
+  for (LaneType& type : types_.values()) {
+    while (!type.readers.empty()) remove_reader(*type.readers.begin()->second);
+    destroy_removed(type.name->number);
+  }
+}
+
+void ShardTable::remove(Shard& shard) {
+  LaneType& type = *types_.find(shard.type_number());
+  const auto is_in_shard = [&shard](const EntityRef& entity) {
+    return entity.type == shard.type_number() && entity.shard == shard.id();
+  };
+  std::erase_if(shared_state_.ready, is_in_shard);
+  std::erase_if(shared_state_.suspended_ready, is_in_shard);
+  std::erase_if(shared_state_.suspended_timers,
+                [&](const TimerQueue::Due& due) { return is_in_shard(due.payload.owner); });
+  if (type.blocking != nullptr) type.blocking->forget(shard.id());
+  unpark_all(type, shard.id());
+  if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
+  retire(std::move(type.shards[shard.id().value]));
+}
+
+void ShardTable::clear() {
+  destroy_unlisted();
+  types_ = {};
+  by_log_.clear();
+}
+
+void ShardTable::apply_limits() {
+  for (LaneType& type : types_.values()) {
+    const auto limit = active_max_of_shard(type.plan);
+    if (std::exchange(type.plan.policy.active_max, limit) == limit) continue;
+    type.for_each_with_readers([limit](Shard& shard) { shard.passivation().set_active_max(limit); });
+  }
+}
+
+void ShardTable::expire_requests(std::int64_t now_ns) const {
+  constexpr std::size_t expired_at_once = 8 * 1024;
+  for_each([now_ns](const Shard& shard) {
+    if (!shard.is_open()) return;
+    RequestWindow& window = shard.requests().window();
+    window.set_time(now_ns / ns_per_ms);
+    window.expire(expired_at_once);
+    if (shard.is_durable()) shard.journal()->asks().set_time(now_ns);
+  });
+}
+
+void ShardTable::publish_loads() const {
+  for (const LaneType& type : types()) {
+    if (type.plan.loads == nullptr) continue;
+    type.for_each_shard([&loads = *type.plan.loads](Shard& shard) {
+      ShardLoad& load = loads[shard.id().value];
+      count(load.work_ns, shard.work().take_ns());
+      load.entities.store(shard.entity_count(), std::memory_order_relaxed);
+      load.memory_bytes.store(shard.memory_bytes(), std::memory_order_relaxed);
+      load.log_bytes.store(shard.is_durable() ? shard.journal()->checkpoint().log_bytes() : 0,
+                           std::memory_order_relaxed);
+    });
+  }
+}
+
+Shard* ShardTable::find(const journal::LogShard& shard) const {
+  const auto found = by_log_.find(shard);
+  return found == by_log_.end() ? nullptr : found->second.shard;
+}
+
+std::vector<Shard*> ShardTable::sheddable() const {
+  std::vector<Shard*> shards;
+  for (const LaneType& type : types()) {
+    type.for_each_with_readers([&shards](Shard& shard) {
+      if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
+    });
+  }
+  return shards;
+}
+
+}  // namespace shoal::lanes

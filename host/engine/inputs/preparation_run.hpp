@@ -1,0 +1,39 @@
+#pragma once
+// PreparationRun calls the sources' RecordPreparers on a lane (worker thread). It attributes a crash or a
+// hang to the record, and retries the records for which partitions wait. See ../formats.md. [lane]
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "host/engine/inputs/lane_sources.hpp"
+
+namespace shoal::lanes {
+
+struct Prepared;
+
+class PreparationRun {
+ public:
+  explicit PreparationRun(LaneContext& ctx) : ctx_(ctx) {}
+
+  // See RecordPreparer::prepare. Requires: the reader has a preparer.
+  Prepared prepare(const SourceReader& reader, const LanePartition& partition, shoal_record& record);
+  // Resumes the partitions whose next records no longer have to wait.
+  void tick(const LaneSources& sources);
+
+ private:
+  struct KnownCrash {
+    Crash crash;
+    bool suspends = false;
+  };
+
+  void follow_crashes();
+  Prepared screen(const SourceReader& reader, const modules::EntityType& type, const shoal_record& record);
+
+  LaneContext& ctx_;
+  std::uint64_t crashes_version_ = 0;
+  std::vector<KnownCrash> crashes_;  // those that happened during a preparation
+  std::string why_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,258 @@
+#include "host/engine/inputs/reliable_tells.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "host/engine/inputs/lane_breakers.hpp"
+#include "host/engine/outputs/record_holds.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+// Returns the last record whose tells may be retransmitted, or nullopt during an earlier owner's lease.
+std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t now_ns) {
+  if (!shard.is_durable()) return UINT64_MAX;
+  return shard.journal()->may_reply(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
+}
+
+// The tell waits in the log until its type exists again. That is logged once for the tells in the window.
+bool cannot_send(const Turn& turn, const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
+  if (window.first >= window.undeliverable_below) {
+    window.undeliverable_below = window.next();
+    window.undeliverable_us = static_cast<std::uint64_t>(turn.abi()->now_ns / 1'000);
+    spdlog::error(
+        "type {} shard {}: {} tells are waiting for type {}, which is not open on this host, is not durable, "
+        "or has no message '{}': load a module that provides it",
+        shard.type().name, shard.id().value, window.queue.size(), receiver_of(shard, window), tell.message);
+  }
+  return false;
+}
+
+// Whether the tell has data from before the reset that its receiver is in (see ../resetting.md).
+bool precedes_reset(LaneContext& ctx, const Shard& shard, const Envelope& tell) {
+  return shard.is_resetting() &&
+         std::ranges::count(ctx.shards.find(shard.type_number())->plan.policy.pipeline,
+                            tell.tell_mark().peer_type) > 0;
+}
+
+}  // namespace
+
+const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window) {
+  return window.forwards() ? sender.type().log_name : window.type;
+}
+
+const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
+                                            const StoredTell& tell) {
+  const Catalogue::Entry* entry = catalogue.find(journal::type_number(type));
+  if (entry == nullptr || !entry->is_durable) return nullptr;
+  return entry->type->find_any_message(modules::message_number(tell.message));
+}
+
+TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number) {
+  return {window.source,
+          sender.type_number(),
+          sender.id(),
+          false,
+          number,
+          window.first,
+          sender.tells().windows().distance(),
+          !sender.is_durable(),
+          0,
+          window.forwards()};
+}
+
+EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark) {
+  EnvelopeParts parts;
+  parts.type = window.forwards() ? mark.peer_type : journal::type_number(window.type);
+  parts.shard = window.shard;
+  parts.id = tell.id;
+  parts.hash = hash_of(tell.id);
+  parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
+  parts.traceparent = tell.traceparent;
+  parts.request_id = tell.request_id;
+  parts.tell = &mark;
+  parts.sender_id = tell.sender_id;
+  parts.event_time_ms = tell.event_time_ms;
+  return parts;
+}
+
+void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
+  if (!shard.is_durable()) return;  // it was sent before the type was reopened, and stays with its sender
+  ShardTells& tells = shard.journal()->tells();
+  const TellMark mark = message.tell_mark();
+  const TellArrival arrival = tells.arrivals().classify(mark, message.sender().host);
+  if (mark.is_forward && arrival == TellArrival::next) return queue_forwarded(shard, message);
+  if (mark.again && arrival == TellArrival::out_of_turn && !tells.forwards().postpone_request(mark))
+    tells.arrivals().want_again(mark);
+  acknowledge_later(shard);
+  if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
+  if (precedes_reset(ctx_, shard, message) && shard.may<Work::upkeep>()) [[unlikely]] {
+    tells.arrivals().taken(mark);
+    return finish(shard, message, {});
+  }
+  if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>())
+    return tells.arrivals().refused(mark);
+  const TurnResult result = shard.run(ctx_.turn, message, guess);
+  if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
+    return tells.arrivals().refused(mark);
+  count(ctx_.counters.messages);
+  tells.arrivals().taken(mark);
+  note_arrival(ctx_, shard, message.id(), result);
+  finish(shard, message, result);
+}
+
+void ReliableTells::queue_forwarded(Shard& shard, const Envelope& tell) {
+  ForwardQueues& queues = shard.tells().forwards();
+  std::vector<Shard*>& listed = ctx_.shared_state.lists[ShardList::forwarded_to];
+  if (queues.empty() && std::ranges::count(listed, &shard) == 0) listed.push_back(&shard);
+  if (queues.push(tell)) shard.tells().arrivals().taken(tell.tell_mark());
+}
+
+bool ReliableTells::run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded,
+                                  Entity* guess) {
+  if (shard.tells().arrivals().is_held(tell.tell_mark())) return true;  // its sender has skipped it
+  if (shard.is_resetting()) [[unlikely]] {
+    finish(shard, tell, {});
+    return true;
+  }
+  const TurnResult result = shard.run(ctx_.turn, Input::of(tell, forwarded.record()), guess);
+  if (result.reason == DeadLetterReason::overloaded) return false;
+  note_arrival(ctx_, shard, tell.id(), result);
+  finish(shard, tell, result);
+  return true;
+}
+
+void ReliableTells::report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason) {
+  if (!tell.is_forward())
+    return outflow_.messages().drop(ctx_.turn.outgoing(), tell, reason, ctx_.turn.error());
+  const Input& input = ctx_.turn.input();
+  if (const auto framing = framing_error(message_body_of(*input.record()));
+      framing && reason == DeadLetterReason::undecodable)
+    ctx_.turn.set_error(*framing);
+  const modules::MessageType* message = shard.generations().known().find_any_message(tell.message());
+  outflow_.messages().dead_letters().add(input,
+                                         {.type = shard.type().name,
+                                          .message = message == nullptr ? std::string_view() : message->name,
+                                          .reason = reason,
+                                          .detail = ctx_.turn.error(),
+                                          .source = tell.sender_id()});
+}
+
+void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
+  if (result.retained || result.reason == DeadLetterReason::no_shard) return;
+  note_dequeued(ctx_, shard, message.id(), result);
+  finish(shard, message, result);
+}
+
+void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResult& result) {
+  if (result.retained) return;
+  if (result.reason != DeadLetterReason::none) {
+    report_letter(shard, message, result.reason);
+    // The record of a turn that has refused the tell has the letter already.
+    if (!shard.tells().arrivals().is_held(message.tell_mark()))
+      shard.journal()->dead_letters().add(ctx_.turn, result.reason);
+  }
+  shard.journal()->schedule().bytes += message.size();
+  shard.journal()->end_tell(message.tell_mark());
+  acknowledge_later(shard);
+}
+
+void ReliableTells::acknowledge_later(Shard& shard) {
+  if (shard.journal()->tells().begin_acknowledging())
+    ctx_.shared_state.lists.add(ShardList::acknowledging, shard);
+}
+
+void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
+  Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
+  if (shard == nullptr || !shard->is_open()) return;
+  const TellMark mark = acknowledgement.tell_mark();
+  const TellTarget target{
+      number_of_sink(mark.is_forward ? forward_type : ctx_.catalogue.at(mark.peer_type).type->log_name),
+      mark.peer_shard};
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  TellWindows::Window* window = shard->tells().windows().acknowledge(
+      target, mark, now_ns, [this](std::uint64_t tag) { release_message(ctx_, tag); });
+  // Acknowledgements clock a retransmission, as in TCP.
+  if (window == nullptr || !window->resend_from || *window->resend_from >= window->first + tell_window_max)
+    return;
+  if (const auto through = resendable_through(*shard, now_ns))
+    TellWindows::resend_burst(*window, *through,
+                              std::bind_front(&ReliableTells::send, this, std::cref(*shard)));
+}
+
+void ReliableTells::send_again() {
+  const Outflow::Turns turns(outflow_);
+  std::size_t pending = 0;
+  std::string stall;
+  ctx_.shards.for_each([&](Shard& shard) {
+    if (!shard.may<Work::upkeep>()) return;
+    ShardTells& tells = shard.tells();
+    pending += tells.windows().size();
+    if (stall.empty()) stall = describe_stall(shard);
+    if (ctx_.is_draining()) return;
+    send_again(shard);
+    if (!shard.is_durable() || !shard.may<Work::reliable_tell>()) return;
+    const bool has_news = tells.windows().admits(cycle_distance)
+                              ? tells.arrivals().want_refused()
+                              : tells.has_new_distance() && tells.arrivals().notify_refused();
+    if (has_news) acknowledge_later(shard);
+  });
+  ctx_.counters.waiting.tells = pending;
+  ctx_.counters.stalled_tells.show(std::move(stall));
+}
+
+// Empty if the shard's tells are making progress.
+std::string ReliableTells::describe_stall(const Shard& shard) const {
+  const TellWindows::Window* window = shard.tells().windows().oldest();
+  if (window == nullptr) return "";
+  const std::chrono::nanoseconds waited(ctx_.turn.steady_now_ns() - window->moved_ns);
+  if (waited < ctx_.options.progress_warning) return "";
+  return fmt::format(
+      "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: find its home with "
+      "'shoal shard list', and check whether its entities stash the tells or it is under back-pressure "
+      "itself; 'shoal skip {}' lists what blocks it",
+      receiver_of(shard, *window), window->shard.value, window->queue.size(), shard.type().name,
+      shard.id().value, std::chrono::duration_cast<std::chrono::seconds>(waited).count(),
+      receiver_of(shard, *window));
+}
+
+void ReliableTells::hurry(const std::set<ShardKey>& targets) {
+  ctx_.shards.for_each([&targets](const Shard& shard) {
+    shard.tells().windows().hurry([&](const TellWindows::Window& window) {
+      return targets.contains({journal::type_number(receiver_of(shard, window)), window.shard});
+    });
+  });
+  send_again();
+}
+
+void ReliableTells::send_again(Shard& shard) {
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  if (const auto through = resendable_through(shard, now_ns))
+    shard.tells().windows().resend(now_ns, *through,
+                                   std::bind_front(&ReliableTells::send, this, std::cref(shard)));
+}
+
+bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
+                         std::uint64_t number) {
+  const modules::MessageType* message = find_receivable(ctx_.catalogue, receiver_of(shard, window), tell);
+  if (message == nullptr) return cannot_send(ctx_.turn, shard, window, tell);
+  // Half of the outgoing buffer stays free for turns.
+  if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;
+  TellMark mark = mark_of(shard, window, number);
+  mark.again = !window.resend_from;
+  EnvelopeParts parts = parts_of(window, tell, mark);
+  parts.message = message->number;
+  parts.codec = message->codec;
+  if (!ctx_.outgoing().add(parts)) return false;
+  count(ctx_.counters.tells_resent);
+  return true;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,60 @@
+#pragma once
+// ReliableTells runs and retransmits reliable tells. A tell is reliable if it goes to a durable shard, and is
+// sent either by a durable shard or while a Kafka record is being handled. Each such tell runs exactly once,
+// in its sender's order, and is retransmitted until the receiver has committed it. See shard_tables/tells.md.
+//
+// One lane (worker thread) owns and uses the object.
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "host/engine/outputs/outflow.hpp"
+#include "host/engine/turns/forwarded_record.hpp"
+
+namespace shoal::lanes {
+
+// Returns the name by which logs know the window's receiving type.
+const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window);
+// Returns the tell's message, or null if the type is not open, is not durable, or lacks that
+// message.
+const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
+                                            const StoredTell& tell);
+TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number);
+// Returns a tell's envelope, without its message's number and codec. It refers to the arguments.
+EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark);
+
+class ReliableTells {
+ public:
+  ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+
+  // Runs a received tell if the tell is the next in its sender's order. A tell that is refused because of
+  // back-pressure is retransmitted later. `guess` is the prefetched receiver, which speeds up the look-up; it
+  // may be null or wrong. Requires: the shard is open.
+  void run(Shard& shard, const Envelope& message, Entity* guess);
+  // Runs a record from the shard's ForwardQueues. Returns false if it has to stay there.
+  bool run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
+  // Called after each attempt to run a queued tell. It is retransmitted only if its shard is closing.
+  void settle(Shard& shard, const Envelope& message, const TurnResult& result);
+  void run_acknowledgement(const Envelope& acknowledgement);
+  // Retransmits tells that were not acknowledged in time. If there is capacity now, also asks senders to
+  // retransmit the tells that this lane has refused. Call it at each periodic tick.
+  void send_again();
+  // Retransmits the tells for these shards immediately, because the shards have moved to other hosts.
+  void hurry(const std::set<ShardKey>& targets);
+  // Sends the shard's scheduled acknowledgements with the next commit.
+  void acknowledge_later(Shard& shard);
+
+ private:
+  void finish(Shard& shard, const Envelope& message, const TurnResult& result);
+  void queue_forwarded(Shard& shard, const Envelope& tell);
+  void report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason);
+  void send_again(Shard& shard);
+  bool send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell, std::uint64_t number);
+  std::string describe_stall(const Shard& shard) const;
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,12 @@
+#pragma once
+// This function applies the events of the host's transactional producer to the shards of one lane (worker
+// thread). [lane]
+
+#include "host/engine/context/lane_context.hpp"
+
+namespace shoal::lanes {
+
+// Returns false if there were no events. Requires: no turn is running.
+bool handle_transaction_events(LaneContext& ctx);
+
+}  // namespace shoal::lanes

@@ -1,0 +1,110 @@
+#include "host/engine/outputs/lane_checkpoints.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "host/engine/outputs/log_retention.hpp"
+#include "host/process/free_memory.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t shard_bytes_a_tick = 256 * 1024;
+constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
+// The allocator caches freed memory for as long as the lane is idle, so it is told to release that of erased
+// entities. The delay lets their tombstones reach the state store first.
+constexpr std::int64_t release_memory_delay_ns = 2'000'000'000;
+
+// Requests a checkpoint from the shard that pins too much of the log.
+void want_checkpoint(LaneContext& ctx) {
+  LogRetention retention(ctx.options.checkpoint_bytes);
+  Shard* next = nullptr;
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    Shard* shard = durable.shard;
+    if (shard->is_open() &&
+        retention.add(ctx.log->retained_bytes(key), shard->journal()->checkpoint().bytes()))
+      next = shard;
+  }
+  if (retention.wants_checkpoint()) next->journal()->checkpoint().request();
+}
+
+// Rows are cheap to write and may be many, so a shard that has them uses its whole share of the tick.
+void write_checkpoint(LaneContext& ctx, Shard& shard, std::size_t share) {
+  const Rows& rows = shard.journal()->rows();
+  std::size_t written = 0;
+  while (shard.checkpoint().write(std::min(share, shard_bytes_a_tick))) {
+    written += shard_bytes_a_tick;
+    if (written + shard_bytes_a_tick > share || !rows.is_walking() || rows.bytes() < shard_bytes_a_tick ||
+        !ctx.log->has_capacity())
+      return;
+  }
+}
+
+}  // namespace
+
+void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
+  if (ctx.log == nullptr || !ctx.log->has_capacity() || backlog.is_full()) return;
+  want_checkpoint(ctx);
+  const auto busy =
+      std::count_if(ctx.shards.durable().begin(), ctx.shards.durable().end(), [](const auto& entry) {
+        const ShardJournal& journal = *entry.second.shard->journal();
+        return journal.checkpoint().is_under_way() || journal.checkpoint().is_due();
+      });
+  const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
+  const std::int64_t now_ns = ctx.steady_ns();
+  std::uint64_t growing = 0;
+  std::string blocked;
+  std::uint64_t damaged = 0;
+  std::uint64_t fenced = 0;
+  ctx.shared_state.lists[ShardList::checkpointing].clear();
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    Shard* shard = durable.shard;
+    if (durable.is_damaged) ++damaged;
+    if (!durable.is_damaged && shard->journal()->is_given_up()) ++fenced;
+    if (!shard->is_open()) continue;
+    shard->journal()->append_unlogged(now_ns);
+    if (shard->free_erased()) ctx.release_memory_at_ns = now_ns + release_memory_delay_ns;
+    if (!shard->rollout().writes_checkpoint()) write_checkpoint(ctx, *shard, share);
+    if (shard->journal()->checkpoint().is_under_way())
+      ctx.shared_state.lists.add(ShardList::checkpointing, *shard);
+    if (shard->unrecovered().needs_whole_log() && ++growing == 1) {
+      blocked = fmt::format("type {} shard {}: the state of entity {} cannot be read or saved",
+                            shard->type().name, shard->id().value, shard->unrecovered().checkpoint_blocker());
+    }
+  }
+  ctx.counters.blocked_checkpoint.show(std::move(blocked));
+  ctx.counters.shards_damaged.store(damaged, std::memory_order_relaxed);
+  ctx.counters.shards_fenced.store(fenced, std::memory_order_relaxed);
+  ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
+  submit_appended(ctx, CommitWait::state);
+  if (ctx.release_memory_at_ns == 0 || now_ns < ctx.release_memory_at_ns) return;
+  ctx.release_memory_at_ns = 0;
+  process::release_free_memory();
+}
+
+void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
+  bool has_written = false;
+  for (Shard* shard : ctx.shared_state.lists[ShardList::checkpointing]) {
+    if (shard->journal()->checkpoint().lag_bytes() < shard_bytes_a_tick || !shard->is_open() ||
+        shard->rollout().writes_checkpoint())
+      continue;
+    if (!ctx.log->has_capacity() || backlog.is_full()) break;
+    has_written |= shard->checkpoint().write(shard_bytes_a_tick);
+  }
+  if (has_written) submit_appended(ctx, CommitWait::state);
+}
+
+void submit_appended(LaneContext& ctx, CommitWait wait) {
+  for (const auto& [key, durable] : ctx.shards.durable()) {
+    ShardJournal& journal = *durable.shard->journal();
+    if (journal.has_unsubmitted()) ctx.pacer.add(journal, wait);
+  }
+  ctx.pacer.submit_due();
+}
+
+}  // namespace shoal::lanes

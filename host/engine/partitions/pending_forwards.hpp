@@ -1,0 +1,21 @@
+#pragma once
+// These functions account for the records that a partition's shard has forwarded, and that their receivers
+// have not acknowledged yet. [lane]
+
+#include <cstdint>
+
+#include "host/engine/partitions/source_reader.hpp"
+
+namespace shoal::lanes {
+
+// Counts a record that has just been forwarded.
+void count_forward(const LanePartition& partition, Offset offset);
+// Sets the partition's counters of pending records from its shard's windows, if the shard is open.
+void publish_pending_forwards(const LanePartition& partition);
+// Returns the partition's watermark at its oldest pending record, or INT64_MAX if none is pending.
+std::int64_t forwarded_watermark_ms(const LanePartition& partition);
+// Returns a Unix time before which all of the partition's records have reached their entities, in whichever
+// shard, or 0 if there is none. Requires: the partition's shard is open.
+std::int64_t delivered_until_ms(const SourceReader& reader, LanePartition& partition);
+
+}  // namespace shoal::lanes

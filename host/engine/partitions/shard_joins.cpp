@@ -1,0 +1,104 @@
+#include "host/engine/partitions/shard_joins.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+using Joining = LanePartition::Join;
+
+// Whether the partition will deliver records again without the help of an operator or of the join's other
+// partitions. A stashed record may be waiting for a newer record of another topic.
+bool is_worth_awaiting(const JoinInput& input, Blockers blocked) {
+  const LanePartition& partition = *input.partition;
+  if (input.is_untimed || blocked.has_any({Blocker::source_paused, Blocker::partition_failed})) return false;
+  if (partition.counters().reading == Reading::elsewhere) return false;  // another program reads it
+  return !partition_limits.has(blocked.first()) || !partition.has_stashed();
+}
+
+}  // namespace
+
+void ShardJoins::set(const Shard& shard, std::vector<JoinInput> inputs) {
+  if (std::erase_if(joins_, [&shard](const Join& join) { return join.shard == &shard; }) > 0) next_join_ = 0;
+  if (resuming_ == &shard) resuming_ = nullptr;
+  for (const JoinInput& input : inputs)
+    input.partition->set_join(inputs.size() > 1 ? Joining::joined : Joining::none);
+  if (inputs.size() < 2) return;
+  // This breaks ties between timestamps, regardless of the order in which the sources were opened.
+  std::ranges::sort(inputs, {}, [](const JoinInput& input) {
+    return std::tie(input.partition->plan().topic, input.partition->plan().partition,
+                    input.reader->plan().name);
+  });
+  joins_.push_back({&shard, std::move(inputs)});
+  order_.resize(SourceReader::batch_records_max);
+  records_.resize(order_.size());
+  places_.resize(order_.size());
+}
+
+std::optional<ShardJoins::Batch> ShardJoins::take() {
+  for (std::size_t tried = 0; tried < joins_.size(); ++tried) {
+    Join& join = joins_[next_join_];
+    next_join_ = next_join_ + 1 == joins_.size() ? 0 : next_join_ + 1;
+    if (const auto batch = take_from(join)) return batch;
+  }
+  return std::nullopt;
+}
+
+std::optional<ShardJoins::Batch> ShardJoins::take_from(const Shard& shard) {
+  const auto join = std::ranges::find(joins_, &shard, &Join::shard);
+  return join == joins_.end() ? std::nullopt : take_from(*join);
+}
+
+std::optional<ShardJoins::Batch> ShardJoins::take_from(Join& join) {
+  preview(join);
+  const std::size_t capacity = std::min(order_.size(), join.shard->record_capacity());
+  const std::size_t count = merge_by_timestamp(previews_, std::span(order_).first(capacity));
+  return count == 0 ? std::nullopt : std::optional(consume(join, count));
+}
+
+void ShardJoins::preview(const Join& join) {
+  if (resuming_ == join.shard) resuming_ = nullptr;
+  previews_.clear();
+  for (const JoinInput& input : join.inputs) {
+    LanePartition& partition = *input.partition;
+    const Blockers blocked = input.reader->blockers(partition);
+    const bool is_suspended = blocked.empty() && input.reader->is_suspended(partition);
+    if (is_suspended && resuming_ == nullptr) resuming_ = join.shard;
+    const bool is_postponed = is_suspended && resuming_ != join.shard;
+    kafka::Preview next;
+    if (blocked.empty() && !is_postponed) next = input.reader->peek(partition);
+    partition.set_join(is_postponed || !next.timestamps_ms.empty() ? Joining::yielding : Joining::joined);
+    previews_.push_back({next.timestamps_ms,
+                         next.timestamps_ms.empty() && !next.is_at_end && is_worth_awaiting(input, blocked),
+                         partition.admitted_until_ms()});
+  }
+}
+
+ShardJoins::Batch ShardJoins::consume(Join& join, std::size_t count) {
+  cursors_.assign(1, 0);
+  for (const MergeInput& input : previews_) cursors_.push_back(cursors_.back() + input.taken);
+  for (std::size_t place = 0; place < count; ++place) places_[cursors_[order_[place]]++] = place;
+  auto place = places_.begin();
+  for (std::size_t i = 0; i < join.inputs.size(); ++i) {
+    if (previews_[i].taken == 0) continue;
+    JoinInput& input = join.inputs[i];
+    const auto batch = input.reader->take_from(*input.partition, previews_[i].taken);
+    SHOAL_ASSERT(batch && batch->records.size() == previews_[i].taken);
+    for (const shoal_record& record : batch->records) records_[*place++] = record;
+    input.is_untimed = batch->records.back().timestamp_ms < 0;
+    input.partition->set_join(Joining::joined);
+  }
+  inputs_ = join.inputs;
+  return {inputs_, std::span(records_).first(count), std::span(order_).first(count)};
+}
+
+void ShardJoins::release() {
+  for (const JoinInput& input : inputs_) input.reader->release();
+}
+
+}  // namespace shoal::lanes

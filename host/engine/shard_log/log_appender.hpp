@@ -1,0 +1,119 @@
+#pragma once
+// LogAppender appends a shard's log records to the log of the shard's lane (worker thread); no other code
+// does. It counts the appended bytes, which decide when a checkpoint (a full copy of the shard's state) is
+// due. It also tracks the newest format version of the states and events in the log, and shows each new log
+// record to the shard's LastChanges.
+//
+// An instance is owned by the shard's journal and used only on that lane.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <variant>
+
+#include "host/engine/shard_log/commit_schedule.hpp"
+#include "host/engine/shard_log/log_ownership.hpp"
+#include "host/engine/shard_tables/last_changes.hpp"
+#include "journal/lane_log.hpp"
+#include "journal/record_codec.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+class LogAppender {
+ public:
+  // The arguments must outlive this object. `last_changes` is null unless the type's entities expire.
+  LogAppender(journal::LaneLog* log, journal::LogShard shard, LogOwnership& ownership,
+              LastChanges* last_changes = nullptr)
+      : log_(log), shard_(shard), ownership_(ownership), last_changes_(last_changes) {}
+
+  journal::LogShard shard() const { return shard_; }
+  CommitSchedule& schedule() { return schedule_; }
+  journal::Sequence next() const { return journal::Sequence{ownership_.next()}; }
+  std::size_t record_bytes_max() const { return log_->record_bytes_max(); }
+  bool fits(const journal::RecordBody& body) const {
+    const std::size_t bytes_max = record_bytes_max();
+    return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
+  }
+  bool fits_with_headroom(const journal::RecordBody& body) const {
+    return journal::encoded_bytes(body) <= journal::with_headroom(record_bytes_max());
+  }
+
+  // Requires: `fits_with_headroom(body)`.
+  void append(const journal::RecordBody& body) {
+    new_bytes_ += write(body);
+    for (const journal::TellBlock& block : journal::tells_sent_by(body))
+      new_tell_bytes_ += block.tells.size();
+    if (last_changes_ != nullptr) last_changes_->apply(body);
+  }
+  // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
+  // `fits_with_headroom(body)`.
+  void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
+  // Counts log records that are replayed during recovery towards the next checkpoint.
+  void replayed(std::size_t bytes) { new_bytes_ += bytes; }
+  // Called when a replayed checkpoint has superseded that much of the replayed log.
+  void forget_replayed(std::size_t bytes) { new_bytes_ -= bytes; }
+
+  // Called for each log record that is replayed or appended.
+  void note_state_version(const journal::RecordBody& body) {
+    if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
+      if (!turn->events.empty()) note_state_version(turn->state_version);
+    } else if (const auto* states = std::get_if<journal::States>(&body)) {
+      for (const journal::StoredState& state : states->entities) note_state_version(state.version);
+    } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&body)) {
+      note_state_version(snapshot->state.version);
+    }
+  }
+  // The newest format version among the states and events that a new owner of the log would read, or 0 if
+  // there are none. The result decreases when a checkpoint that contains only older versions is committed.
+  std::uint32_t state_version() const {
+    const bool is_committed = checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
+    return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
+  }
+  // Called before the first and after the last log record of a checkpoint, respectively.
+  void checkpoint_begins() {
+    earlier_state_version_ = state_version();
+    state_version_ = 0;
+    checkpoint_end_ = 0;
+  }
+  void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
+  // Called when the shard loses ownership of its log, and with it the uncommitted log records.
+  void revoke() {
+    checkpoint_begins();
+    reset_new_bytes();
+  }
+
+  std::size_t new_bytes() const { return new_bytes_; }
+  // The part of `new_bytes` that is taken by appended tells.
+  std::size_t new_tell_bytes() const { return new_tell_bytes_; }
+  std::size_t repeated_bytes() const { return repeated_bytes_; }
+  void reset_new_bytes() { new_bytes_ = new_tell_bytes_ = 0; }
+  void reset_repeated_bytes() { repeated_bytes_ = 0; }
+
+ private:
+  void note_state_version(std::uint32_t version) { state_version_ = std::max(state_version_, version); }
+  std::size_t write(const journal::RecordBody& body) {
+    const journal::Sequence sequence = log_->append(shard_, body);
+    SHOAL_ASSERT(sequence == next());
+    ownership_.advance();
+    note_state_version(body);
+    const std::size_t bytes = journal::encoded_bytes(body);
+    schedule_.bytes += bytes;
+    return bytes;
+  }
+
+  journal::LaneLog* log_;
+  journal::LogShard shard_;
+  LogOwnership& ownership_;
+  LastChanges* last_changes_;
+  CommitSchedule schedule_;
+  std::size_t new_bytes_ = 0;
+  std::size_t new_tell_bytes_ = 0;
+  std::size_t repeated_bytes_ = 0;
+  std::uint32_t state_version_ = 0;          // the newest version since the last checkpoint began
+  std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
+  // The sequence number of that checkpoint's last log record; 0 until it ends.
+  std::uint64_t checkpoint_end_ = 0;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,244 @@
+#include "host/engine/shard_tables/tell_windows.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "journal/crc32c.hpp"
+#include "journal/ids.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+std::uint32_t number_of_sink(std::string_view type) {
+  return journal::crc32c(type, journal::crc32c("entity:"));
+}
+
+std::uint8_t TellWindows::distance() const {
+  if (!is_blocked()) return 0;
+  std::uint8_t nearest = cycle_distance - 1;
+  for (const auto& [target, window] : windows_) {
+    if (!window.queue.empty() && !window.forwards()) nearest = std::min(nearest, window.distance);
+  }
+  return nearest + 1;
+}
+
+std::int64_t TellWindows::stalled_stream_time_ms() const {
+  std::int64_t time_ms = no_event_time;
+  if (forward_bytes_ < forward_limit_) return time_ms;
+  for (const auto& [target, window] : windows_) {
+    if (window.forwards() && !window.queue.empty()) time_ms = std::max(time_ms, window.newest_ms);
+  }
+  return time_ms;
+}
+
+const TellWindows::Window* TellWindows::oldest() const {
+  const Window* oldest = nullptr;
+  for (const auto& [target, window] : windows_) {
+    if (window.queue.empty() || window.moved_ns == 0 || window.is_gated) continue;
+    if (oldest == nullptr || window.moved_ns < oldest->moved_ns) oldest = &window;
+  }
+  return oldest;
+}
+
+// Another log of the same shard, which begins with the same numbers, is another source.
+std::uint32_t TellWindows::source_of(const Window& window) const {
+  std::string name(window.forwards() ? "forwarded:" : "from:");
+  name.append(type_).append("/").append(std::to_string(window.began_ms));
+  return journal::type_number(name).value;
+}
+
+TellWindows::Window& TellWindows::window_of(std::string_view type, ShardId shard, std::int64_t now_ms) {
+  auto known = std::ranges::find(index_, type, &WindowsOfType::type);
+  if (known == index_.end()) known = index_.insert(known, {std::string(type), {}});
+  std::vector<Window*>& by_shard = known->by_shard;
+  if (shard.value >= by_shard.size()) by_shard.resize(std::size_t{shard.value} + 1);
+  Window*& window = by_shard[shard.value];
+  if (window == nullptr) window = &open_window(type, shard, now_ms);
+  return *window;
+}
+
+TellWindows::Window& TellWindows::open_window(std::string_view type, ShardId shard, std::int64_t now_ms) {
+  const auto [found, is_new] = windows_.try_emplace({number_of_sink(type), shard});
+  Window& window = found->second;
+  if (!is_new) return window;
+  window.type = type;
+  window.shard = shard;
+  window.began_ms = now_ms;
+  if (const auto* known =
+          positions_.find(found->first.sink, Partition{static_cast<std::int32_t>(shard.value)})) {
+    window.began_ms = known->last.timestamp_ms;
+    window.first = static_cast<std::uint64_t>(std::max(known->last.offset.value + 1, known->low.value));
+  }
+  window.source = source_of(window);
+  return window;
+}
+
+void TellWindows::add(Window& window, const StoredTell& tell, std::int64_t now_ns, std::uint64_t cause) {
+  if (window.queue.empty()) {
+    window.pause_ns = times_.resend_after_ns;
+    window.due_ns = now_ns + window.pause_ns;
+    window.moved_ns = now_ns;
+    window.newest_ms = no_event_time;
+  }
+  window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
+  const std::size_t before = window.queue.bytes();
+  window.queue.push(tell, cause);
+  ++size_;
+  bytes_of(window) += window.queue.bytes() - before;
+  update_hold(window);
+}
+
+void TellWindows::take_back(Window& window) {
+  const std::size_t before = window.queue.bytes();
+  window.queue.pop_back();
+  --size_;
+  bytes_of(window) -= before - window.queue.bytes();
+  update_hold(window);
+}
+
+void TellWindows::update_hold(Window& window) {
+  if (window.forwards()) return;
+  const bool holds = window.queue.size() >= tell_window_max || window.queue.bytes() >= tell_window_bytes_max;
+  if (std::exchange(window.holds, holds) != holds) holding_ = holds ? holding_ + 1 : holding_ - 1;
+}
+
+TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const TellMark& mark,
+                                              std::int64_t now_ns,
+                                              const std::function<void(std::uint64_t)>& committed) {
+  const auto found = windows_.find(target);
+  if (found == windows_.end() || found->second.source != mark.source || mark.number > found->second.next())
+    return nullptr;
+  Window& window = found->second;
+  // A fenced owner may be told of its successor's tells, whose numbers it has just given to its own.
+  if (window.is_staged && mark.number > window.first &&
+      !window.queue.is_logged_by(mark.number - window.first - 1, UINT64_MAX))
+    return nullptr;
+  window.distance = mark.distance;
+  if (mark.number > window.first) {
+    const std::size_t count = mark.number - window.first;
+    for (std::size_t index = 0; index < count && !window.forwards(); ++index) {
+      if (const std::uint64_t cause = window.queue.cause(index); cause != 0) committed(cause);
+    }
+    bytes_of(window) -= window.queue.encoded(0, count).size();
+    size_ -= count;
+    window.queue.pop_front(count);
+    window.first = mark.number;
+    window.moved_ns = now_ns;
+    window.pause_ns = times_.resend_after_ns;
+    window.due_ns = now_ns + window.pause_ns;
+    update_hold(window);
+    if (!std::exchange(window.is_to_be_noted, true)) to_note_.push_back(&window);
+  }
+  // The backoff is for a receiver that does not respond. Requested retransmissions must not drive it up.
+  if (mark.again) {
+    window.due_ns = now_ns;
+    window.pause_ns = times_.resend_after_ns;
+  }
+  if (mark.again && window.forwards()) {
+    window.resend_from = window.first;
+    window.due_ns += window.pause_ns;
+  }
+  window.is_gated = mark.is_gated;
+  if (mark.is_gated) {
+    window.moved_ns = now_ns;
+    window.due_ns = now_ns + 3 * gate_notice_interval_ns;
+  }
+  return &window;
+}
+
+std::span<const journal::SourcePosition> TellWindows::take_notes(std::size_t count_max) {
+  notes_.clear();
+  for (; !to_note_.empty() && notes_.size() < count_max; to_note_.pop_back()) {
+    Window& window = *to_note_.back();
+    window.is_to_be_noted = false;
+    const auto first = static_cast<std::int64_t>(window.first);
+    notes_.push_back({number_of_sink(window.type), static_cast<std::int32_t>(window.shard.value), first - 1,
+                      first, window.began_ms, 0});
+  }
+  return notes_;
+}
+
+std::vector<journal::TellBlock> TellWindows::blocks(std::size_t bytes_max) const {
+  std::vector<journal::TellBlock> blocks;
+  for (const auto& [target, window] : windows_) {
+    const TellQueue& queue = window.queue;
+    for (std::size_t index = 0; index < queue.size(); index += blocks.back().count) {
+      std::size_t count = 1;
+      while (index + count < queue.size() && queue.encoded(index, count + 1).size() <= bytes_max) ++count;
+      blocks.push_back(window.block(index, count));
+    }
+  }
+  return blocks;
+}
+
+void TellWindows::note_in(SourcePositions& positions) const {
+  for (const auto& [target, window] : windows_) {
+    const RecordMark last{Offset{static_cast<std::int64_t>(window.next()) - 1}, window.began_ms, 0};
+    positions.finished_below(target.sink, Partition{static_cast<std::int32_t>(window.shard.value)},
+                             Offset{static_cast<std::int64_t>(window.first)}, last);
+  }
+}
+
+void TellWindows::replay(const journal::TellBlock& block) {
+  const TellTarget target{number_of_sink(block.type), block.shard};
+  ReplayedWindow& replayed = replayed_[target];
+  replayed.type = block.type;
+  replayed.began_ms = block.began_ms;
+  ReplayedBlock& known = replayed.blocks[block.first];
+  if (block.count > known.count) known = {block.count, std::string(block.tells)};
+  drop_acknowledged(target, replayed);
+}
+
+std::uint64_t TellWindows::acknowledged_below(const TellTarget& target) const {
+  const auto* known = positions_.find(target.sink, Partition{static_cast<std::int32_t>(target.shard.value)});
+  return static_cast<std::uint64_t>(known == nullptr ? 0 : known->low.value);
+}
+
+// Afterwards, the first block has an unacknowledged tell.
+void TellWindows::drop_acknowledged(const TellTarget& target, ReplayedWindow& replayed) const {
+  const std::uint64_t low = acknowledged_below(target);
+  auto& blocks = replayed.blocks;
+  while (!blocks.empty() && blocks.begin()->first + blocks.begin()->second.count <= low)
+    blocks.erase(blocks.begin());
+}
+
+void TellWindows::drop_acknowledged_replayed() {
+  for (auto& [target, replayed] : replayed_) drop_acknowledged(target, replayed);
+}
+
+void TellWindows::recovered() {
+  drop_acknowledged_replayed();
+  for (const auto& [target, replayed] : replayed_) {
+    Window& window = open_window(replayed.type, target.shard, replayed.began_ms);
+    window.pause_ns = times_.resend_after_ns;
+    if (!replayed.blocks.empty())
+      window.first = std::max(replayed.blocks.begin()->first, acknowledged_below(target));
+    const auto push_new = [&window](const StoredTell& tell, std::uint64_t number) {
+      SHOAL_ASSERT(number <= window.next());  // a log has all of them after its last checkpoint
+      if (number < window.next()) return;
+      window.queue.push(tell);
+      window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
+    };
+    for (const auto& [first, block] : replayed.blocks)
+      journal::for_each_tell({.type = {}, .first = first, .count = block.count, .tells = block.tells},
+                             push_new);
+    window.queue.set_record(0, journal::Sequence{1});  // all that has been read is committed
+    size_ += window.queue.size();
+    bytes_of(window) += window.queue.bytes();
+    update_hold(window);
+  }
+  replayed_.clear();
+}
+
+void TellWindows::clear() {
+  windows_.clear();
+  index_.clear();
+  replayed_.clear();
+  to_note_.clear();
+  size_ = 0;
+  bytes_ = forward_bytes_ = 0;
+  forward_limit_ = SIZE_MAX;
+  holding_ = 0;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,31 @@
+#pragma once
+// A TokenShare identifies the access token to which a request's idempotency key is charged. The HTTP ports
+// begin each key that came with a token with 4 hexadecimal digits of the hash of the token's name, and a dot
+// (http/idempotency_key.hpp). Two names have the same share with a probability of 1 in 1,023.
+
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "shoal/base/ids.hpp"
+
+namespace shoal::lanes {
+
+using TokenShare = StrongId<struct TokenShareTag, std::uint32_t>;
+
+inline constexpr unsigned token_share_bits = 10;
+inline constexpr std::uint32_t token_share_count = 1U << token_share_bits;
+inline constexpr TokenShare no_token_share{0};
+
+inline TokenShare token_share_of(std::string_view key) {
+  constexpr std::size_t digits = 4;
+  constexpr std::size_t scoped_key_bytes = digits + 1 + 32;
+  if (key.size() != scoped_key_bytes || key[digits] != '.') return no_token_share;
+  std::uint32_t hash = 0;
+  if (std::from_chars(key.data(), key.data() + digits, hash, 16).ptr != key.data() + digits)
+    return no_token_share;
+  return TokenShare{1 + hash % (token_share_count - 1)};
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,123 @@
+#include "host/engine/turns/turn.hpp"
+
+#include <utility>
+
+#include "host/engine/turns/turn_effects.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::lanes {
+
+Turn::Turn(const Options& options) : options_(options), random_state_(options.random_seed) {
+  abi_.size = sizeof(shoal_turn);
+  abi_.effects = &turn_effects();
+  abi_.state = this;
+}
+
+void Turn::copy_call(const Turn& other) {
+  const std::int64_t now_ns = abi_.now_ns;
+  abi_ = other.abi_;
+  abi_.state = this;
+  abi_.now_ns = now_ns;
+  entity_ = other.entity_;
+  input_ = other.input_;
+  tag_ = other.tag_;
+  span_id_ = other.span_id_;
+}
+
+void Turn::begin_like(const Turn& other) {
+  copy_call(other);
+  reset();
+}
+
+void Turn::apply(Turn& done) {
+  begin_like(done);
+  error_ = std::move(done.error_);
+  changes_ = std::move(done.changes_);
+  changed_ = std::exchange(done.changed_, false);
+  done.changes_.clear();
+  begin_sending();
+  if (done.answer_at_) answer_at_ = mark_.outgoing.envelope_bytes + *done.answer_at_;
+  holds_record_ = done.holds_record_;
+  has_plain_tells_ = done.take_plain_tells();
+  has_sent_request_ids_ |= done.has_sent_request_ids_;
+  answered_ = done.answered_;
+  replied_status_ = done.replied_status_;
+  token_taken_ = done.token_taken_;
+  dead_lettered_ = done.dead_lettered_;
+  is_delayed_ = done.is_delayed_;
+  Outbox& records = *done.options_.outbox;
+  for (; !records.empty(); records.pop()) {
+    const bool taken = options_.outbox->add(records.front());
+    SHOAL_ASSERT(taken);  // the caller has checked the capacity
+  }
+  options_.outgoing->apply(*done.options_.outgoing, steady_now_ns_ - done.steady_now_ns_);
+}
+
+void Turn::roll_back_to(const Mark& mark) const {
+  options_.outbox->roll_back(mark.records);
+  options_.outgoing->roll_back(mark.outgoing);
+}
+
+void Turn::roll_back() {
+  if (sends_) sent_dead_letter_ = false;
+  take_back_sent();
+  changes_.clear();
+  changed_ = false;
+  if (durable_ != nullptr) durable_->clear();
+  answer_at_.reset();
+  answered_ = false;
+  token_taken_ = false;
+}
+
+void Turn::restart() {
+  take_back_sent();
+  if (durable_ != nullptr) durable_->restart();
+  reset();
+}
+
+// The check follows the handler, so that a turn which adds one row and erases another can run. A reminder
+// or an alarm always runs, because that is how rows expire. So does a stop message, which cannot wait.
+shoal_status Turn::check_row_budget() {
+  const bool is_stop_message =
+      abi_.phase == SHOAL_PHASE_RECEIVE && message() == nullptr && abi_.record == nullptr;
+  exceeds_row_budget_ = abi_.phase != SHOAL_PHASE_REMINDER && abi_.phase != SHOAL_PHASE_ALARM &&
+                        !is_stop_message && !erases() &&
+                        durable_->exceeds_row_budget(to_view(abi_.entity_id));
+  if (!exceeds_row_budget_) return SHOAL_STATUS_OK;
+  explain_delay(
+      "the host's memory for rows and reminders is full: raise node.row_memory_percent or the memory limit");
+  return SHOAL_STATUS_RETRY;
+}
+
+management::TraceContext Turn::incoming_trace() const {
+  using management::TraceContext;
+  if (ask_reply() != nullptr) return ask_reply()->trace;
+  if (abi_.record == nullptr)
+    return message() == nullptr ? TraceContext{} : TraceContext::parse(message()->traceparent());
+  shoal_header header{};
+  for (std::uint32_t i = 0; abi_.record->header(abi_.record, i, &header) == SHOAL_STATUS_OK; ++i) {
+    if (to_view(header.name) == traceparent_header) return TraceContext::parse(to_view(header.value));
+  }
+  return {};
+}
+
+std::string_view Turn::format_traceparent() {
+  management::TraceContext context = incoming_trace();
+  if (!context.is_set()) return {};
+  if (span_id_ != 0) context.span_id = span_id_;
+  return context.format(traceparent_);
+}
+
+const Envelope* Turn::answer() const {
+  return answer_at_ ? &options_.outgoing->envelope_at(*answer_at_) : nullptr;
+}
+
+std::optional<std::string> Turn::token() const {
+  return token_taken_ ? std::optional(MessageEffects::token_bytes_of(*this)) : std::nullopt;
+}
+
+void Turn::forward_again(EnvelopeParts ask) { MessageEffects::forward_ask(*this, ask); }
+
+void Turn::reply_again(const shoal_reply& reply) { MessageEffects::send_reply(*this, reply); }
+
+}  // namespace shoal::lanes

@@ -1,0 +1,209 @@
+#include "host/features/crashes/crash_monitor.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <fstream>
+#include <sstream>
+
+#include "host/api/percent.hpp"
+#include "host/engine/entities/crash_guard.hpp"
+#include "host/engine/turns/turn_identity.hpp"
+#include "host/http/member_wire.hpp"
+#include "host/process/clock.hpp"
+#include "host/services/host_parts.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+static_assert(lanes::CrashList::crashes_max * lanes::crash_bytes_max <= management::member_field_bytes_max);
+
+constexpr std::chrono::milliseconds crashes_call_timeout{2'000};
+constexpr std::chrono::milliseconds crashes_retry{200};
+constexpr std::int64_t crash_warning_ms = 3'600'000;
+
+bool write_crashes(const std::filesystem::path& file, std::ios::openmode mode, const std::string& bytes) {
+  std::ofstream out(file, std::ios::binary | mode);
+  out << bytes;
+  out.close();
+  if (!out) spdlog::warn("cannot write {}, so a restart may repeat a crash: check its disk", file.string());
+  return out.good();
+}
+
+std::string_view manner_of(const lanes::Crash& crash) {
+  if (crash.kind == lanes::CrashKind::hang) return " by exceeding node.turn_timeout";
+  return crash.kind == lanes::CrashKind::exit ? " by calling exit" : "";
+}
+
+std::string culprit_of(const lanes::Crash& crash) {
+  return crash.precedes_entity() ? "record conversion" : "entity " + management::percent_encode(crash.entity);
+}
+
+std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashList& crashes) {
+  if (crash.verdict == lanes::CrashVerdict::rolled_back) return "the module has been rolled back or replaced";
+  if (crashes.parks_entity(crash)) return "the entity is parked";
+  if (crash.turn.cause == lanes::CrashCause::record)
+    return "the record becomes a dead letter, unless its source has crashing_records = \"retry\"";
+  return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";
+}
+
+management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
+  const auto crashes = board.list();
+  management::Check check{"types"};
+  for (const auto& type : types.all()) {
+    const auto rollout = type->rollout->current();
+    const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
+      return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
+    };
+    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type)) {
+      check.add(management::Severity::unhealthy,
+                {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
+    }
+  }
+  return check;
+}
+
+}  // namespace
+
+void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
+                        std::int64_t unix_ms, std::vector<management::HealthIssue>& issues) {
+  for (const auto& type : types.all()) {
+    std::vector<const lanes::Crash*> recent;
+    for (const lanes::Crash& crash : crashes.all()) {
+      if (crash.type == type->number && unix_ms - crash.unix_ms < crash_warning_ms) recent.push_back(&crash);
+    }
+    if (recent.empty()) continue;
+    const lanes::Crash& last = *recent.back();
+    issues.push_back(
+        {.code = "recent_crashes",
+         .message = fmt::format("type {} has crashed a host {} in the last hour", type->name,
+                                recent.size() == 1 ? "once" : fmt::format("{} times", recent.size())),
+         .cause =
+             fmt::format("{} crashed host {} at {}{}: {}", culprit_of(last), last.member,
+                         management::utc_text(last.unix_ms), manner_of(last), consequence_of(last, crashes)),
+         .since = management::utc_text(recent.front()->unix_ms),
+         .type = type->name});
+  }
+  const auto last = std::find_if(crashes.all().rbegin(), crashes.all().rend(),
+                                 [](const lanes::Crash& crash) { return crash.type == lanes::TypeNumber{}; });
+  if (last == crashes.all().rend() || unix_ms - last->unix_ms >= crash_warning_ms) return;
+  issues.push_back({.code = "recent_crashes",
+                    .message = "a module has crashed a host outside of any turn in the last hour",
+                    .cause = fmt::format("the module file {:.12} crashed host {}{}", last->file, last->member,
+                                         manner_of(*last)),
+                    .since = management::utc_text(last->unix_ms)});
+}
+
+CrashMonitor::CrashMonitor(Options options)
+    : options_(std::move(options)),
+      board_(options_.member, [this](const lanes::CrashList& crashes) { save(crashes); }) {
+  std::ostringstream bytes;
+  bytes << std::ifstream(options_.file, std::ios::binary).rdbuf();
+  saved_.merge_encoded(bytes.str());
+  board_.merge_encoded(bytes.str());
+  for (const lanes::Crash& crash : saved_.all()) {
+    if (crash.verdict != lanes::CrashVerdict::pending) logged_.merge(crash);
+  }
+  // This also drops a truncated last entry, which would hide the entries that are appended after it.
+  const std::string compacted = saved_.encode();
+  const std::filesystem::path beside = options_.file.string() + ".new";
+  std::error_code ignored;
+  if (compacted != bytes.str() && write_crashes(beside, std::ios::trunc, compacted))
+    std::filesystem::rename(beside, options_.file, ignored);
+}
+
+void CrashMonitor::attach(OtherMembers& others) {
+  others_ = &others;
+  others.serve(crashes_call, [this](management::Nothing, const std::string& crashes, const auto& respond) {
+    if (!board_.merge_encoded(crashes)) return respond(undecodable_call());
+    options_.wake();
+    respond(board_.list()->encode());
+  });
+}
+
+void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
+  using Rollback = deployment::Deployer::Rollback;
+  if (board_.version() == 0 && others_ == nullptr) return;
+  auto crashes = board_.list();
+  for (const lanes::Crash& crash : crashes->all()) {
+    if (crash.verdict != lanes::CrashVerdict::pending) continue;
+    const Rollback rollback =
+        loading.roll_back_after(deployment::crash_in(crash.file, crash.unix_ms), crash.member);
+    if (rollback == Rollback::pending) continue;
+    lanes::Crash decided = crash;
+    decided.verdict =
+        rollback == Rollback::done ? lanes::CrashVerdict::rolled_back : lanes::CrashVerdict::counted;
+    board_.merge(decided);
+  }
+  crashes = board_.list();
+  if (others_ != nullptr) replicate(now);
+  log_new(*crashes);
+}
+
+// The file is only appended to, because the signal handler keeps it open.
+void CrashMonitor::save(const lanes::CrashList& crashes) {
+  std::string changes;
+  for (const lanes::Crash& crash : crashes.all()) {
+    if (saved_.merge(crash)) changes += lanes::encode_crash(crash);
+  }
+  if (!changes.empty()) write_crashes(options_.file, std::ios::app, changes);
+}
+
+// A crash is logged once its verdict and the name of its type are known.
+void CrashMonitor::log_new(const lanes::CrashList& crashes) {
+  for (const auto& type : options_.types->all()) {
+    bool is_suspended = false;
+    for (const lanes::Crash& crash : crashes.all()) {
+      if (crash.type != type->number || crash.verdict == lanes::CrashVerdict::pending ||
+          logged_.has(crash.process) || !logged_.merge(crash))
+        continue;
+      spdlog::warn("type {} {} has crashed host {}{}: {}", type->name, culprit_of(crash), crash.member,
+                   manner_of(crash), consequence_of(crash, crashes));
+      is_suspended = crashes.suspends(crash.type, crash.file);
+    }
+    if (is_suspended) spdlog::error("{}", lanes::why_suspended(type->name));
+  }
+}
+
+void CrashMonitor::exchange(const management::MemberName& name, std::shared_ptr<Member> member) {
+  const auto on_answer = [this, member = std::move(member),
+                          version = board_.version()](const Result<std::string>& answer) {
+    if (answer) {
+      board_.merge_encoded(answer.value());
+      member->version = version;
+    }
+    member->is_tried = true;
+  };
+  crashes_call.call(others_->calls(), name, {}, board_.list()->encode(), crashes_call_timeout, on_answer);
+}
+
+void CrashMonitor::replicate(Clock::time_point now) {
+  const auto view = others_->view();
+  std::erase_if(members_, [&view](const auto& entry) { return view->find(entry.first) == nullptr; });
+  has_tried_all_ = view->find(view->self) != nullptr;
+  for (const host_sharding::ShardingView::Member& each : view->members) {
+    if (each.uid == view->self || each.presence != sharding::Presence::reachable) continue;
+    std::shared_ptr<Member>& member = members_[each.uid];
+    if (member == nullptr) member = std::make_shared<Member>();
+    const bool is_tried = member->is_tried;
+    if (!is_tried && each.is_up_or_leaving()) has_tried_all_ = false;
+    if ((is_tried && member->version == board_.version()) || now < member->retry_due) continue;
+    member->retry_due = now + crashes_retry;
+    exchange(name_in(*view, each.uid), member);
+  }
+}
+
+void add_crashes(HostParts& host, CrashMonitor& crashes) {
+  host.features.on_join(std::bind_front(&CrashMonitor::attach, &crashes));
+  host.health.add_checks([&](HostHealth::Checks& checks) {
+    if (management::Check types = check_suspensions(crashes.board(), host.types); !types.ok)
+      checks.push_back(std::move(types));
+  });
+  host.health.add_warnings([&](HostHealth::Issues& issues) {
+    add_crash_warnings(*crashes.board().list(), host.types, process::unix_ms(), issues);
+  });
+}
+
+}  // namespace shoal::control

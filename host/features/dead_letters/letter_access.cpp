@@ -1,0 +1,98 @@
+#include "host/features/dead_letters/letter_access.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "host/features/dead_letters/retained_letters.hpp"
+#include "journal/ids.hpp"
+
+namespace shoal::control {
+namespace {
+
+Error unreadable_topic(const std::string& topic, const Error& cause) {
+  return error(
+      cause.code == ErrorCode::refused ? cause.code : ErrorCode::unavailable,
+      "the dead letters in topic {} cannot be read: {}; 'shoal dead-letters recent' works without Kafka",
+      topic, cause.message);
+}
+
+}  // namespace
+
+Result<std::vector<LetterRanges>> LetterAccess::extents(const std::string& type) {
+  std::vector<LetterRanges> all;
+  for (const auto& [topic, output] : outputs_->dead_letters) {
+    auto extent = topics_.extent(topic);
+    if (!extent) return unreadable_topic(topic, extent.error());
+    all.push_back(std::move(extent).value());
+  }
+  for (const config::EntityType& one : config_->types) {
+    if (one.durability == config::Durability::none || (!type.empty() && one.name != type)) continue;
+    const auto table = parts_.shards->table(one.name);
+    if (!table && table.error().code != ErrorCode::not_found && retains(one.name)) return table.error();
+    if (!table) continue;
+    all.push_back({std::string(log_store_prefix) + one.name});
+    for (std::int32_t shard = 0; std::cmp_less(shard, table.value().shards.size()); ++shard)
+      all.back().ranges.push_back({shard, 0, std::numeric_limits<std::int64_t>::max()});
+  }
+  return all;
+}
+
+Result<void> LetterAccess::read(LetterRanges& ranges, const LetterVisitor& visit) {
+  if (ranges.is_log()) return read_retained(parts_, ranges, visit);
+  if (!outputs_->dead_letters.contains(ranges.store))
+    return error(ErrorCode::invalid_argument, "{} is not a dead-letter topic of this host", ranges.store);
+  if (const auto done = topics_.read(ranges, visit); !done)
+    return unreadable_topic(ranges.store, done.error());
+  return success();
+}
+
+bool LetterAccess::retains(const std::string& type) const {
+  const lanes::TypeNumber number = journal::type_number(log_name_of(*config_, type));
+  const lanes::DeadLetterRoutes& routes = outputs_->routes;
+  const auto lacks_topic = [&](const auto& sender) { return !routes.find(number, sender.first); };
+  return !routes.find(number, number) || std::ranges::any_of(routes.of_sources, lacks_topic);
+}
+
+lanes::Letter LetterAccess::parse(kafka::RecordCopy record) const {
+  const std::int64_t timestamp_ms = record.timestamp_ms;
+  lanes::Letter letter = lanes::read_letter(std::move(record)).value_or(lanes::Letter{});
+  letter.record.timestamp_ms = timestamp_ms;
+  if (std::ranges::count(config_->types, letter.type, &config::EntityType::name) > 0) return letter;
+  for (const config::EntityType& type : config_->types) {
+    if (log_name_of(*config_, type.name) == letter.type) letter.type = type.name;
+  }
+  return letter;
+}
+
+Result<std::vector<lanes::LetterResult>> LetterAccess::deliver(
+    lanes::LetterAction action, const std::shared_ptr<const std::vector<lanes::Letter>>& letters) const {
+  const auto put = [group = parts_.lanes](const lanes::Placement& placement, lanes::Message& message) {
+    return group->put(placement, message);
+  };
+  const auto deadline = std::chrono::steady_clock::now() + letter_shard_timeout;
+  return parts_.await<std::vector<lanes::LetterResult>>([&](auto done) {
+    lanes::deliver_letters({action, letters, deadline, parts_.find_type, put, std::move(done)});
+  });
+}
+
+Error LetterAccess::unanswered(const lanes::Letter& letter) const {
+  if (const auto type = parts_.find_type(letter.type); !type)
+    return error(ErrorCode::unavailable, type.error().message);
+  const std::string issuer = issuing_type(letter);
+  return error(ErrorCode::unavailable,
+               "a shard of type {} has not answered for its dead letters: 'shoal why' names the cause, and "
+               "--type or --id selects others",
+               issuer == letter.type ? issuer : letter.type + " or " + issuer);
+}
+
+std::size_t letter_bytes(const kafka::RecordCopy& record) {
+  const auto size_of = [](const std::optional<std::string>& bytes) { return bytes ? bytes->size() : 0; };
+  std::size_t bytes = size_of(record.key) + size_of(record.value);
+  for (const auto& header : record.headers)
+    bytes += sizeof(header) + header.first.size() + size_of(header.second);
+  return bytes;
+}
+
+}  // namespace shoal::control

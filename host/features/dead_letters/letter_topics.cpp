@@ -1,0 +1,161 @@
+#include "host/features/dead_letters/letter_topics.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <functional>
+#include <future>
+#include <utility>
+
+#include "host/kafka/producer.hpp"
+#include "host/kafka/record_scan.hpp"
+#include "host/sources/output_topics.hpp"
+
+namespace shoal::control {
+namespace {
+
+// This is less than the time that a stopping host grants its threads.
+constexpr std::chrono::seconds letter_kafka_timeout{4};
+// These bound one read, including the letters that it passes over.
+constexpr std::int64_t offsets_per_read_max = 250'000;
+constexpr std::size_t bytes_per_read_max = 128 * 1024 * 1024;
+
+kafka::RecordCopy copy_of_letter(const shoal_record& record, std::vector<shoal_header>& headers) {
+  headers.clear();
+  shoal_header header{};
+  for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i)
+    headers.push_back(header);
+  return kafka::copy_of(record.key, record.value, headers, record.timestamp_ms);
+}
+
+}  // namespace
+
+LetterTopics::LetterTopics(const config::Config& config)
+    : kafka_(config.kafka),
+      client_id_("shoal-" + config.node.name + "-dead-letters"),
+      settled_topic_(sources::settled_topic(config)) {
+  kafka_.client["isolation.level"] = "read_committed";
+}
+
+Result<std::uint32_t> LetterTopics::partition_count(const std::string& topic) {
+  if (!client_) {
+    SHOAL_TRY(client, kafka::TopicClient::create(kafka_, client_id_));
+    SHOAL_TRY(counts, client->topics(letter_kafka_timeout));
+    client_ = std::move(client);
+    partition_counts_ = std::move(counts);
+  }
+  return partition_counts_[topic];
+}
+
+Result<LetterRanges> LetterTopics::extent(const std::string& topic) {
+  SHOAL_TRY(count, partition_count(topic));
+  std::vector<kafka::TopicPartition> partitions;
+  for (std::int32_t index = 0; std::cmp_less(index, count); ++index)
+    partitions.push_back({topic, Partition{index}});
+  SHOAL_TRY(ends, client_->ends(partitions, letter_kafka_timeout));
+  LetterRanges found{topic};
+  for (std::size_t i = 0; i < ends.size(); ++i) {
+    if (ends[i] && ends[i]->value > 0)
+      found.ranges.push_back({partitions[i].partition.value, 0, ends[i]->value});
+  }
+  return found;
+}
+
+Result<std::vector<LetterTopics::Marks>> LetterTopics::read_marks(const LetterRanges& ranges) {
+  SHOAL_TRY(count, partition_count(settled_topic_));
+  std::vector<kafka::ScanStart> starts;
+  for (std::int32_t index = 0; std::cmp_less(index, count); ++index)
+    starts.push_back({{settled_topic_, Partition{index}}, Offset{0}});
+  std::vector<Marks> marks(ranges.ranges.size());
+  const auto take = [&](std::size_t, const kafka::ScannedRecord& record) {
+    const auto marked = LetterRanges::parse(record.value);
+    if (!marked || marked.value().store != ranges.store) return kafka::ScanStep::next;
+    std::int64_t newest_ms = 0;
+    std::from_chars(record.key.begin(), record.key.end(), newest_ms);
+    for (const auto& [partition, begin, end] : marked.value().ranges) {
+      const auto range = std::ranges::find(ranges.ranges, partition, &LetterRanges::Range::partition);
+      if (range != ranges.ranges.end() && begin < range->end && end > range->begin)
+        marks[static_cast<std::size_t>(range - ranges.ranges.begin())].push_back({begin, end, newest_ms});
+    }
+    return kafka::ScanStep::next;
+  };
+  SHOAL_TRYV(kafka::scan_records(kafka_, client_id_, starts, take, letter_kafka_timeout));
+  for (Marks& of_range : marks) std::ranges::sort(of_range, std::greater(), &Mark::begin);
+  return marks;
+}
+
+bool LetterTopics::is_marked(Marks& marks, Offset offset, std::int64_t timestamp_ms) {
+  while (!marks.empty() && marks.back().end <= offset.value) marks.pop_back();
+  for (auto mark = marks.rbegin(); mark != marks.rend() && mark->begin <= offset.value; ++mark) {
+    if (offset.value < mark->end && timestamp_ms <= mark->newest_ms) return true;
+  }
+  return false;
+}
+
+Result<void> LetterTopics::read(LetterRanges& ranges, const LetterVisitor& visit) {
+  SHOAL_TRY(marks, read_marks(ranges));
+  std::vector<kafka::ScanStart> starts;
+  // A range counts as read unless the scan stops inside it, because its last offsets may have no records.
+  for (LetterRanges::Range& range : ranges.ranges)
+    starts.push_back(
+        {{ranges.store, Partition{range.partition}}, Offset{std::exchange(range.begin, range.end)}});
+  std::int64_t records = 0;
+  std::size_t bytes = 0;
+  std::vector<shoal_header> headers;
+  const auto take = [&](std::size_t index, const kafka::ScannedRecord& record) {
+    LetterRanges::Range& range = ranges.ranges[index];
+    const std::int64_t offset = record.offset.value;
+    // The scan restarts at the partition's beginning if the range lies beyond its end.
+    if (offset >= range.end || record.offset < starts[index].offset) return kafka::ScanStep::stop;
+    std::optional<kafka::RecordCopy> letter;
+    if (!is_marked(marks[index], record.offset, record.timestamp_ms))
+      letter = copy_of_letter(record.whole, headers);
+    const bool is_read = ++records <= offsets_per_read_max && bytes < bytes_per_read_max &&
+                         visit({ranges.store, range.partition, offset}, std::move(letter));
+    bytes += record.value.size();
+    if (!is_read) range.begin = offset;
+    return is_read && offset + 1 < range.end ? kafka::ScanStep::next : kafka::ScanStep::stop;
+  };
+  return kafka::scan_records(kafka_, client_id_, starts, take, letter_kafka_timeout);
+}
+
+Result<void> LetterTopics::prepare_marks() {
+  SHOAL_TRY(count, partition_count(settled_topic_));
+  if (count > 0) return success();
+  SHOAL_TRYV(
+      client_->create_topic(settled_topic_, 1, letter_kafka_timeout, sources::settled_topic_settings()));
+  partition_counts_[settled_topic_] = 1;
+  return success();
+}
+
+Result<void> LetterTopics::mark_settled(std::vector<LetterPlace> places, std::int64_t newest_ms) {
+  for (const LetterRanges& ranges : ranges_of(std::move(places), Gaps::exclude)) {
+    SHOAL_TRYV(prepare_marks());
+    std::promise<kafka::DeliveryReport> delivery;
+    std::future<kafka::DeliveryReport> delivered = delivery.get_future();
+    kafka::Producer::Options options;
+    options.client_id = client_id_;
+    options.on_reports = [&delivery](LaneIndex, std::span<const kafka::DeliveryReport> reports) {
+      if (!reports.empty()) delivery.set_value(reports.front());
+    };
+    SHOAL_TRY(producer, kafka::Producer::create(kafka_, std::move(options)));
+    SHOAL_TRY(topic, producer->resolve(settled_topic_, {.always_compresses = true}));
+    const std::string key = std::to_string(newest_ms);
+    const std::string value = ranges.text();
+    const auto sent = producer->send(LaneIndex{0}, 0, topic, to_bytes(key), to_bytes(value), {}, -1);
+    kafka::DeliveryReport report{.reason = sent.reason};
+    if (sent.status == kafka::SendStatus::sent) {
+      report.reason = "Kafka has not answered";
+      if (delivered.wait_for(letter_kafka_timeout) == std::future_status::ready) report = delivered.get();
+    }
+    // This code is not retried automatically, because each attempt would deliver the letters again.
+    if (!report.ok) {
+      return error(ErrorCode::failed,
+                   "dead letters without a durable receiver stay pending, even if they have just been "
+                   "replayed, because topic {} cannot be written: {}",
+                   settled_topic_, report.reason);
+    }
+  }
+  return success();
+}
+
+}  // namespace shoal::control

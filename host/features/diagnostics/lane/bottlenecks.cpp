@@ -1,0 +1,77 @@
+#include "host/features/diagnostics/lane/bottlenecks.hpp"
+
+#include <optional>
+
+namespace shoal::lanes {
+
+namespace {
+
+// Back-pressure on the whole lane stops all of its partitions.
+std::optional<Bottleneck> bottleneck_of_lane(Outflow& outflow) {
+  const Capacity capacity = outflow.capacity();
+  if (!capacity.in_producer) return Bottleneck::sink;
+  if (!capacity.in_log) return Bottleneck::journal;
+  if (!capacity.in_other_lanes || !capacity.in_other_hosts || !outflow.messages().admit_records())
+    return Bottleneck::receiver;
+  return std::nullopt;
+}
+
+// What the records that have been consumed, but have not finished, are waiting for.
+Bottleneck bottleneck_in_flight(const LanePartition& partition) {
+  if (partition.awaits_retries())
+    return partition.shard().retrying().errors.empty() ? Bottleneck::unreadable : Bottleneck::retry;
+  if (partition.has_held_records()) return Bottleneck::receiver;
+  if (partition.has_stashed()) return Bottleneck::stash;
+  if (partition.awaited_messages() > 0) return Bottleneck::receiver;
+  if (partition.retained_records() > 0) return Bottleneck::turns;
+  return partition.shard().is_durable() ? Bottleneck::journal : Bottleneck::sink;
+}
+
+Bottleneck bottleneck_of(const SourceReader& reader, const LanePartition& partition,
+                         std::optional<Bottleneck> of_lane) {
+  const Blockers blocked = reader.blockers(partition) | partition.shard().blockers<Work::turn>();
+  if (of_lane && !blocked.has(Blocker::recovering)) return *of_lane;
+  for (const BlockerRule& rule : blocker_rules) {
+    if (blocked.has(rule.blocker) && rule.bottleneck != Bottleneck::turns) return rule.bottleneck;
+  }
+  const bool is_starved = partition.was_empty() && partition.is_assigned() && !reader.is_suspended(partition);
+  if (partition.ledger().unfinished() > 0 &&
+      (blocked.has_any(partition_limits) || is_starved || partition.is_stuck()))
+    return bottleneck_in_flight(partition);
+  if (partition.join() == LanePartition::Join::yielding) return Bottleneck::join;
+  if (is_starved && partition.counters().forwards_pending > 0) return Bottleneck::receiver;
+  return is_starved ? Bottleneck::broker : Bottleneck::turns;
+}
+
+}  // namespace
+
+void publish_bottlenecks(const LaneSources& sources, Outflow& outflow) {
+  if (sources.readers().empty()) return;
+  const std::optional<Bottleneck> of_lane = bottleneck_of_lane(outflow);
+  for (const auto& reader : sources.readers()) {
+    for (const auto& partition : reader->partitions()) {
+      partition->counters().bottleneck.store(bottleneck_of(*reader, *partition, of_lane),
+                                             std::memory_order_relaxed);
+      partition->end_tick();
+    }
+  }
+}
+
+void LaneGauges::tick() {
+  publish_bottlenecks(sources_, outflow_);
+  ctx_.counters.waiting.outbox_bytes = ctx_.outbox().bytes();
+  ctx_.counters.waiting.outgoing_bytes = ctx_.outgoing().bytes() + outflow_.messages().router().bytes();
+  ctx_.counters.waiting.asks = outflow_.messages().asks().size();
+  ctx_.counters.waiting.timers = ctx_.shared_state.timers.size();
+  ctx_.counters.store_backlog_bytes = outflow_.backlog().bytes();
+  if (ctx_.log == nullptr) return;
+  const journal::LogSpace space = ctx_.log->space();
+  ctx_.counters.log_bytes = space.bytes;
+  ctx_.counters.log_freed_bytes = space.freed_bytes;
+  ctx_.counters.log_delay_ms =
+      static_cast<std::uint64_t>(outflow_.batches().delay_ns(durable_.polled_ns()) / ns_per_ms);
+  ctx_.counters.log_queued_ms =
+      static_cast<std::uint64_t>(ctx_.pacer.queued_ns(durable_.polled_ns()) / ns_per_ms);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,178 @@
+// The check of the lanes, and the warnings about each type's entities.
+
+#include <fmt/core.h>
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "host/api/issue_text.hpp"
+#include "host/api/percent.hpp"
+#include "host/engine/lane.hpp"
+#include "host/features/diagnostics/blocking_status.hpp"
+#include "host/features/diagnostics/diagnostics.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+// One token is refused at three quarters, and under load it hovers just below that, because keys keep
+// expiring.
+constexpr std::uint64_t full_window_percent = 70;
+constexpr std::uint64_t full_rows_percent = 80;
+
+void add_request_window_warning(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  const std::uint64_t percent = type.requests.bytes_used->load() * 100 / type.requests.bytes_max;
+  if (percent < full_window_percent) return;
+  issues.push_back({.code = "request_window_full",
+                    .message = fmt::format("type {}: its request window on this host is {} % full", type.name,
+                                           std::min<std::uint64_t>(percent, 100)),
+                    .type = type.name});
+}
+
+void add_row_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  for (const auto& counters : type.counters) {
+    std::string cause = counters->large_states.text();
+    if (cause.empty()) continue;
+    issues.push_back({.code = "large_states",
+                      .message = fmt::format("type {}: its entities have large states", type.name),
+                      .cause = std::move(cause),
+                      .type = type.name});
+    break;
+  }
+  const std::uint64_t own_bytes = type.sum(&lanes::TypeCounters::row_bytes);
+  if (type.row_budget == nullptr || own_bytes == 0) return;
+  const std::uint64_t percent = type.row_budget->bytes_used.load() * 100 / type.row_budget->bytes_max;
+  if (percent < full_rows_percent) return;
+  issues.push_back(
+      {.code = "row_memory_full",
+       .message = fmt::format("type {}: the memory for rows and reminders on this host is {} % full, "
+                              "and this type has {} of its {} KiB",
+                              type.name, percent, own_bytes / 1024, type.row_budget->bytes_max / 1024),
+       .type = type.name});
+}
+
+// Names one of the type's failing workers, or returns an empty string if there are none.
+std::string worker_failure(const lanes::OpenType& type) {
+  for (const auto& counters : type.counters) {
+    const std::string failure = counters->worker_failure.text();
+    if (failure.empty()) continue;
+    const std::uint64_t failing = type.sum(&lanes::TypeCounters::failing_workers);
+    return fmt::format("type {}: {}{}", type.name, failure,
+                       failing > 1 ? fmt::format(", and {} more workers have failed", failing - 1) : "");
+  }
+  return "";
+}
+
+struct AffectedOfType {
+  std::uint64_t count = 0;
+  std::string id;  // of one of them, percent-encoded
+  std::string reason;
+};
+
+AffectedOfType sum_affected(const lanes::OpenType& type,
+                            lanes::AffectedEntities lanes::TypeCounters::*which) {
+  AffectedOfType sum;
+  for (const auto& counters : type.counters) {
+    const lanes::AffectedEntities& of_lane = (*counters).*which;
+    const std::uint64_t count = of_lane.count.load(std::memory_order_relaxed);
+    const std::string id = of_lane.id.text();
+    if (count > 0 && !id.empty())
+      sum = {sum.count + count, management::percent_encode(id), of_lane.reason.text()};
+  }
+  return sum;
+}
+
+management::HealthIssue waiting_issue(std::string code, const std::string& type,
+                                      const AffectedOfType& affected) {
+  const std::string others = affected.count == 1 ? "" : fmt::format(" and {} more", affected.count - 1);
+  return {.code = std::move(code),
+          .message = fmt::format("type {}: the input of entity {}{} waits", type, affected.id, others),
+          .cause = affected.reason,
+          .type = type};
+}
+
+// Parking is offered only for a single state, since many unreadable states point to the module.
+void add_waiting_entities(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  if (AffectedOfType retrying = sum_affected(type, &lanes::TypeCounters::retrying); retrying.count > 0) {
+    retrying.reason.insert(0, "its turn is being retried: ");
+    issues.push_back(waiting_issue("turns_retried", type.name, retrying));
+  }
+  const AffectedOfType unreadable = sum_affected(type, &lanes::TypeCounters::unreadable);
+  if (unreadable.count == 0) return;
+  management::HealthIssue& issue =
+      issues.emplace_back(waiting_issue("unreadable_states", type.name, unreadable));
+  if (unreadable.count > 1) return;
+  // The first character of an id must not make it look like an option.
+  const std::string id = unreadable.id.starts_with('-') ? "%2D" + unreadable.id.substr(1) : unreadable.id;
+  issue.next_step =
+      "if no module can read the state, park the entity, which turns its input into dead letters";
+  issue.command = fmt::format("shoal entity park {} {}", type.name, management::shell_word(id));
+}
+
+void add_type_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  if (const std::uint64_t parked = type.sum(&lanes::TypeCounters::parked); parked > 0) {
+    issues.push_back({.code = "parked_entities",
+                      .message = fmt::format("type {} has {} parked {}", type.name, parked,
+                                             parked == 1 ? "entity" : "entities"),
+                      .type = type.name});
+  }
+  add_waiting_entities(type, issues);
+  if (std::string failure = worker_failure(type); !failure.empty())
+    issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
+  if (const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked); blocked > 0) {
+    issues.push_back(
+        {.code = "retrying_asks_full",
+         .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
+         .type = type.name});
+  }
+  add_request_window_warning(type, issues);
+  add_row_warnings(type, issues);
+  for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
+    const auto turn = type.watchdog->state(LaneIndex{thread}, lanes::TurnWatchdog::Clock::now());
+    if (turn.stuck) issues.push_back(lanes::stuck_pool_issue(LaneIndex{thread}, turn));
+  }
+}
+
+// A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
+// usually wait for a service that all hosts share.
+management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& watchdog) {
+  using management::Severity;
+  management::Check check{"lanes"};
+  const bool is_shutting_down = host.loading.phase() > application::HostPhase::serving;
+  if (is_shutting_down) {
+    const std::string step = host.health.shutdown_step();
+    check.add(Severity::unready, {.code = "shutting_down",
+                                  .message = "this host is shutting down",
+                                  .cause = step.empty() ? "" : "it is waiting for " + step});
+  }
+  if (host.lanes.is_opening() && !is_shutting_down)
+    check.add(Severity::starting,
+              {.code = "shards_opening", .message = "the shards of a type are being created"});
+  // The turn's timeout comes first, because a restart from outside would not record the cause.
+  const auto config = host.config.get();
+  const std::chrono::milliseconds hung_after(config->node.turn_timeout_ms + config->node.progress_warning_ms);
+  for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
+    const LaneIndex lane{index};
+    const auto turn = watchdog.state(lane, lanes::TurnWatchdog::Clock::now());
+    // A restart must not cut a shutdown short, which has its own time limit.
+    const bool is_hung = !is_shutting_down && std::chrono::duration<double>(turn.seconds) >= hung_after;
+    if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
+    check.add(Severity::unhealthy,
+              {.code = "slow_receiver", .cause = host.lanes.lane(lane).counters().stalled_tells.text()});
+  }
+  for (const auto& type : host.types.all()) check.add(Severity::unhealthy, blocking_issue(*type));
+  return check;
+}
+
+}  // namespace
+
+void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog) {
+  host.health.add_checks([&](HostHealth::Checks& checks) { checks.push_back(check_lanes(host, watchdog)); });
+  host.health.add_warnings([&host](HostHealth::Issues& issues) {
+    for (const auto& type : host.types.all()) add_type_warnings(*type, issues);
+  });
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,237 @@
+#include "host/features/inspection/lane/entity_scan.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "host/engine/inputs/inspection.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::uint64_t entities_per_page = 4'096;
+constexpr std::uint64_t entities_per_gathering = 256;
+constexpr std::size_t line_bytes_beside = 64;
+// A busy lane returns short pages, so that their requests do not time out.
+constexpr std::int64_t scan_pass_ns = 1'000 * ns_per_ms;
+constexpr std::int64_t entity_wait_ns = 10'000 * ns_per_ms;
+
+// The end of a range of tags that holds about `wanted` of `population` entities.
+std::uint64_t tag_after(std::uint64_t first, std::uint64_t wanted, std::uint64_t population) {
+  constexpr std::uint64_t end = EntityScan::Position::tag_end;
+  return std::min(end, first + end * wanted / std::max(population, wanted));
+}
+
+std::uint64_t count_in_memory(Shard& shard) {
+  return shard.entity_count() + shard.states().ledger().size() + shard.unrecovered().all().size();
+}
+
+std::size_t bytes_of_line(const EntityScan::Line& line) {
+  return line_bytes_beside + 3 * line.at.id.size() + line.text.size();  // the id is percent-encoded
+}
+
+}  // namespace
+
+EntityScan::EntityScan(management::ListingRequest request, Position from)
+    : request_(std::move(request)), from_(std::move(from)), gathered_tag_(from_.tag) {}
+
+Result<void> EntityScan::begin(Shard& shard) {
+  const Generations& generations = shard.generations();
+  if (request_.has_states && !generations[generations.side_of(0)].behaviour.describes()) {
+    return error(ErrorCode::refused, "type {} does not describe its state: list only its ids",
+                 shard.type().name);
+  }
+  const std::uint64_t stored = shard.states().ledger().in_store_min();
+  end_ = {tag_after(from_.tag, entities_per_page, std::max(count_in_memory(shard), stored))};
+  if (from_.row && request_.has_states && shard.is_durable()) candidates_.push_back({from_});
+  return success();
+}
+
+Result<EntityScan::Step> EntityScan::step(Shard* shard, const Turn& turn) {
+  const std::uint64_t ownership = shard != nullptr && shard->is_durable() ? shard->journal()->ownership() : 0;
+  if (shard == nullptr || !shard->is_open() || shard->is_closing() ||
+      ownership != ownership_.value_or(ownership))
+    return error(ErrorCode::unavailable, "a shard of type {} is not open: see 'shoal why'", request_.type);
+  if (!std::exchange(ownership_, ownership)) SHOAL_TRYV(begin(*shard));
+  if (!pass_.began_ns) pass_.began_ns = turn.steady_now_ns();
+  if (candidates_.empty()) {
+    if (gathered_tag_ >= end_.tag) return end_pass(*shard);
+    gather(*shard);
+    return Step::worked;
+  }
+  const Candidate& next = candidates_.front();
+  if (is_full(turn)) {
+    end_ = next.at;
+    return end_pass(*shard);
+  }
+  if (next.at.row) {
+    visit_row(*shard, next.at);
+  } else if (const bool has_waited = waits_since_ns_.has_value(); !visit_entity(*shard, turn, next)) {
+    // The lane must run another round, to submit a request to the pool.
+    return has_waited ? Step::waits : Step::worked;
+  }
+  advance(*shard);
+  return Step::worked;
+}
+
+bool EntityScan::is_full(const Turn& turn) const {
+  if (pass_.entities >= request_.limit && !candidates_.front().at.row) return true;
+  return pass_.bytes >= page_bytes ||
+         (pass_.bytes > 0 && turn.steady_now_ns() - *pass_.began_ns >= scan_pass_ns);
+}
+
+EntityScan::Step EntityScan::end_pass(Shard& shard) {
+  candidates_.clear();
+  waits_since_ns_.reset();
+  gathered_tag_ = Position::tag_end;
+  if (memory_lines_) return Step::ended;
+  memory_lines_ = lines_.size();
+  if (shard.states().ledger().in_store_min() > 0) store_shard_ = shard.journal()->log_shard();
+  return Step::ended;
+}
+
+// All tables are read in one step, because an entity moves between them.
+void EntityScan::gather(Shard& shard) {
+  TagRange range{gathered_tag_, std::min(end_.tag, tag_after(gathered_tag_, entities_per_gathering,
+                                                             count_in_memory(shard)))};
+  std::vector<std::pair<std::uint64_t, std::string_view>> ids;
+  const auto take = [&ids](std::uint64_t tag, std::string_view id) { ids.emplace_back(tag, id); };
+  if (shard.is_durable()) {
+    const auto take_some = [&](std::uint64_t hash, std::string_view id) {
+      const std::uint64_t tag = hash >> 32;
+      if (tag >= range.end) return false;
+      take(tag, id);
+      if (ids.size() % (2 * entities_per_gathering) == 0) range.end = tag + 1;
+      return true;
+    };
+    shard.journal()->rows().for_each_entity(range.first << 32, take_some);
+    shard.journal()->reminders().for_each_entity(range.first << 32, take_some);
+  }
+  shard.entities().for_each_id(range, take);
+  shard.states().ledger().for_each_id(range, take);
+  shard.unrecovered().for_each_id(range, take);
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  for (const auto& [tag, id] : ids) {
+    if (tag >= range.end || !id.starts_with(request_.prefix)) continue;
+    if (Position at{tag, std::string(id)}; at >= from_) candidates_.push_back({std::move(at)});
+  }
+  gathered_tag_ = range.end;
+}
+
+bool EntityScan::visit_entity(Shard& shard, const Turn& turn, const Candidate& candidate) {
+  const Position& at = candidate.at;
+  const std::uint64_t hash = hash_of(at.id);
+  const Entity* entity = shard.entities().find(at.id, hash);
+  const bool is_active = entity != nullptr && shard.entities().is_active(*entity);
+  const Side side = is_active ? entity->side() : shard.generations().side_of(hash);
+  const std::uint32_t version = shard.generations()[side].behaviour.state_version();
+  const auto list = [&](const auto& describe) {
+    request_.has_states ? add(at, describe(), version) : add({at});
+    return true;
+  };
+  if (is_active && shard.blocks() && request_.has_states) return visit_in_pool(shard, turn, at, version);
+  if (is_active) return list([&] { return shard.describe(at.id); });
+  if (!shard.is_durable()) return true;
+  if (const FailureBudget::Parked* unreadable = shard.unrecovered().find(at.id))
+    return list([&] { return error(ErrorCode::failed, unreadable->reason); });
+  if (entity != nullptr && shard.entities().is_reloading(*entity))
+    return gives_up(turn, at, "the entity has failed, and its state is still being read from the log");
+  const StoredStates& states = shard.states().ledger();
+  if (const auto state = states.peek(at.id, hash); state && state->revision > 0)
+    return list([&] { return shard.describe(turn, journal::copy_of(*state)); });
+  if (states.is_in_store(at.id, hash))
+    return !candidate.stored || list([&] { return shard.describe(turn, *candidate.stored); });
+  if (shard.journal()->rows().has(at.id) || shard.journal()->reminders().has(at.id)) add({at});
+  return true;
+}
+
+bool EntityScan::visit_in_pool(Shard& shard, const Turn& turn, const Position& at,
+                               std::uint32_t state_version) {
+  if (from_pool_ == nullptr) {
+    from_pool_ = std::make_shared<std::optional<Result<std::string>>>();
+    shard.describe(at.id, [slot = from_pool_](Result<std::string> found) { *slot = std::move(found); });
+  }
+  if (!*from_pool_) return gives_up(turn, at, "the entity or its thread pool is busy with a long turn");
+  Result<std::string>& found = **from_pool_;
+  if (found || found.error().code != ErrorCode::not_found) add(at, std::move(found), state_version);
+  return true;
+}
+
+// One stuck entity must not hide all that follow it.
+bool EntityScan::gives_up(const Turn& turn, const Position& at, const char* why) {
+  if (!waits_since_ns_) waits_since_ns_ = turn.steady_now_ns();
+  if (turn.steady_now_ns() - *waits_since_ns_ < entity_wait_ns) return false;
+  add(request_.has_states ? Line{at, Line::Kind::failed, why} : Line{at});
+  return true;
+}
+
+void EntityScan::visit_row(Shard& shard, const Position& at) {
+  const Row* row = shard.journal()->rows().find(at.id, *at.row);
+  if (row == nullptr) return;
+  std::string json = describe_row(shard, *row);
+  if (json.empty()) return add({at, Line::Kind::failed, "the module cannot describe a row"});
+  add({at, Line::Kind::described, std::move(json)});
+}
+
+// Rows are always in memory, so the first pass lists all of them.
+void EntityScan::advance(const Shard& shard) {
+  waits_since_ns_.reset();
+  from_pool_.reset();
+  Position& at = candidates_.front().at;
+  const Row* row = nullptr;
+  if (request_.has_states && shard.is_durable() && !memory_lines_) {
+    const shoal_seek seek = at.row ? SHOAL_SEEK_AFTER : SHOAL_SEEK_AT_OR_AFTER;
+    row = shard.journal()->rows().seek(at.id, at.row.value_or(""), seek);
+  }
+  if (row == nullptr) return candidates_.pop_front();
+  at.row = row->key();
+}
+
+void EntityScan::add(Line line) {
+  pass_.bytes += bytes_of_line(line);
+  if (!line.at.row) ++pass_.entities;
+  lines_.push_back(std::move(line));
+}
+
+void EntityScan::add(const Position& at, Result<std::string> description, std::uint32_t state_version) {
+  if (!description) return add({at, Line::Kind::failed, description.error().message});
+  add({at, Line::Kind::described, std::move(description).value(), state_version});
+}
+
+Result<void> EntityScan::read_store(journal::StateStore& store) {
+  const auto walk =
+      store.walk_from(*std::exchange(store_shard_, std::nullopt), static_cast<std::uint32_t>(from_.tag));
+  pass_ = {};
+  auto listed = lines_.begin();
+  for (std::size_t bytes = 0;;) {
+    SHOAL_TRY(state, walk->next());
+    if (!state) return success();
+    Position at{journal::tag_of(state->entity), state->entity};
+    if (at < from_) continue;
+    if (bytes >= page_bytes || candidates_.size() >= request_.limit) end_ = std::min(end_, at);
+    if (at >= end_) return success();
+    bytes += at.id.size() + state->bytes.size();
+    while (listed != lines_.end() && listed->at < at) ++listed;
+    if (at.id.starts_with(request_.prefix) && (listed == lines_.end() || listed->at != at))
+      candidates_.push_back({std::move(at), std::move(state)});
+  }
+}
+
+std::deque<EntityScan::Line> EntityScan::take_lines() {
+  std::inplace_merge(lines_.begin(), lines_.begin() + static_cast<std::ptrdiff_t>(*memory_lines_),
+                     lines_.end(), [](const Line& a, const Line& b) { return a.at < b.at; });
+  Pass page;
+  const auto beyond = std::find_if(lines_.begin(), lines_.end(), [&](const Line& line) {
+    if (!line.at.row) ++page.entities;
+    const bool is_beyond = line.at >= end_ || page.entities > request_.limit || page.bytes >= page_bytes;
+    page.bytes += bytes_of_line(line);
+    return is_beyond;
+  });
+  if (beyond != lines_.end()) end_ = std::min(end_, beyond->at);
+  lines_.erase(beyond, lines_.end());
+  return std::move(lines_);
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,55 @@
+#include "host/features/inspection/lane/scan_run.hpp"
+
+#include <utility>
+
+#include "host/engine/context/lane_step.hpp"
+#include "host/engine/outputs/commit_wait.hpp"
+#include "host/features/inspection/lane/entity_scan.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t scan_slice_ns = 100'000;
+
+}  // namespace
+
+void ScanRun::add(Job job) {
+  if (jobs_.size() >= jobs_max)
+    return job.done(error(ErrorCode::overloaded, "too many listings are in progress: try again later"));
+  jobs_.push_back(std::move(job));
+}
+
+void ScanRun::stop() {
+  for (const Job& job : std::exchange(jobs_, {})) job.done(shutting_down());
+}
+
+// The jobs take turns, and a job that waits passes its turn on.
+bool ScanRun::run_slice() {
+  using Step = EntityScan::Step;
+  ctx_.begin_turns(ctx_.steady_ns());
+  ctx_.turn.begin();  // if the module crashes, no record is blamed
+  const std::int64_t until_ns = ctx_.turn.steady_now_ns() + scan_slice_ns;
+  bool worked = false;
+  for (std::size_t left = jobs_.size(); left > 0 && !worked; --left) {
+    Job job = std::move(jobs_.front());
+    jobs_.pop_front();
+    Shard* shard = ctx_.shards.find(job.type, job.shard);
+    Result<Step> step = job.scan->step(shard, ctx_.turn);
+    worked = !step || step.value() != Step::waits;
+    while (step && step.value() == Step::worked && ctx_.steady_ns() < until_ns)
+      step = job.scan->step(shard, ctx_.turn);
+    if (!step) {
+      job.done(step.error());
+    } else if (step.value() != Step::ended) {
+      jobs_.push_back(std::move(job));
+    } else if (job.scan->needs_store()) {
+      job.done(success());
+    } else {
+      await_commit(ctx_, outflow_, *shard, std::move(job.done));
+    }
+  }
+  return worked;
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,133 @@
+// Lists, parks and unparks entities, and resumes types.
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "host/engine/lane.hpp"
+#include "host/engine/messages/lane_clock.hpp"
+#include "host/features/repair/repair.hpp"
+#include "host/features/repair/routes/repair_routes.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using management::Callback;
+using management::ParkedEntity;
+using Acknowledge = management::Responder<management::Nothing>;
+
+// Returns the entities that have failed too often, have crashed a host, are parked by an operator or the
+// configuration, or could not be recovered from the log.
+std::vector<ParkedEntity> read_parked(lanes::Lane& lane, lanes::TypeNumber type,
+                                      const lanes::Placement& placement, std::size_t limit) {
+  const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
+  std::vector<ParkedEntity> parked;
+  const auto add = [&](std::string_view id, const lanes::FailureBudget::Parked& entity) {
+    parked.push_back({std::string(id), epoch_ms + entity.since_ms, entity.failures, entity.reason});
+    return parked.size() < limit;
+  };
+  lane.find_memory(type)->failures.list_parked("", add);
+  for (std::uint32_t index = 0; index < placement.shard_count(); ++index) {
+    const lanes::Shard* shard = lane.find_shard(type, ShardId{index});
+    if (shard == nullptr) continue;
+    for (const auto& [id, entity] : shard->guard().parked())
+      parked.push_back({id, entity.unix_ms, entity.crashes, entity.reason});
+    for (const auto& [id, entity] : shard->unrecovered().all()) {
+      if (!shard->guard().is_parked(id)) add(id, entity);
+    }
+    if (shard->guard().configured() == nullptr) continue;
+    for (const std::string& id : *shard->guard().configured()) {
+      if (placement.home(to_bytes(id)) == shard->id() && !shard->guard().parked().contains(id))
+        parked.push_back({id, 0, 0, std::string(lanes::why_parked_by_configuration)});
+    }
+  }
+  return parked;
+}
+
+void list_parked(const HostParts& host, const std::string& name, std::size_t limit,
+                 Callback<std::vector<ParkedEntity>> done) {
+  const auto open = host.shards.find_open(name);
+  if (!open) return done(open.error());
+  host.lanes.gather<ParkedEntity>(
+      [type = open.value(), limit](lanes::Lane& lane) {
+        return read_parked(lane, type->number, *type->placement, limit);
+      },
+      [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
+        std::ranges::sort(all, {}, &ParkedEntity::id);
+        all.resize(std::min(all.size(), limit));
+        done(std::move(all));
+      });
+}
+
+void park_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
+  const Callback<void> done = respond.acknowledge();
+  host.on_entity(entity, done, [id = entity.id, done](lanes::Lane&, lanes::Shard* home) {
+    if (home == nullptr || home->is_closing())
+      return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
+    done(home->park(id, lanes::wall_clock_ns() / lanes::ns_per_ms));
+  });
+}
+
+// Fails with `not_found` if the entity is not parked, and with `refused` if the entity could not be recovered
+// from its log and a retry would not help, or if the configuration parks it.
+Result<void> unpark_on(lanes::Lane& lane, const lanes::Shard* home, const lanes::OpenType& type,
+                       const std::string& id) {
+  if (home != nullptr && home->guard().is_configured(id))
+    return error(ErrorCode::refused, std::string(lanes::why_parked_by_configuration));
+  if (home != nullptr && home->guard().is_parked(id)) {
+    home->guard().unpark(id);
+    lane.options().crashes->change([&](lanes::CrashList& crashes) { crashes.unpark(type.number, id); });
+    lane.find_memory(type.number)->unpark(id);
+    return success();
+  }
+  if (home != nullptr && home->unrecovered().all().contains(id))
+    return error(ErrorCode::refused, home->unrecovered().all().at(id).reason);
+  if (lane.find_memory(type.number)->unpark(id)) return success();
+  return error(ErrorCode::not_found,
+               "the entity of type {} is not parked: `shoal entity parked` lists the parked ones", type.name);
+}
+
+void unpark_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
+  const auto found = host.shards.locate(entity);
+  if (!found) return respond.fail(found.error());
+  const Callback<void> done = respond.acknowledge();
+  host.lanes.on_shard(
+      *found.value().type, found.value().shard, done,
+      [type = found.value().type, id = entity.id, done](lanes::Lane& lane, const lanes::Shard* home) {
+        done(unpark_on(lane, home, *type, id));
+      });
+}
+
+Result<management::ResumedType> resume_type(const HostParts& host, lanes::CrashBoard& board,
+                                            const management::ResumeType& request) {
+  using Resume = lanes::CircuitBreaker::Resume;
+  const auto known = host.types.known(request.type);
+  if (!known) return host.shards.why_not_open(request.type);
+  const lanes::TypeNumber type = known->type->number;
+  board.change([type](lanes::CrashList& crashes) { crashes.resume(type); });
+  const Resume how = request.keep_rejecting ? Resume::keep_rejecting : Resume::armed;
+  host.lanes.on_each_lane([type, how](lanes::Lane& lane) {
+    lane.for_each_shard(type, [how](const lanes::Shard& shard) { shard.breaker().resume(how); });
+  });
+  spdlog::info("type {} is resumed: its circuit breakers are closed, and its crashes no longer suspend it",
+               request.type);
+  return management::ResumedType{request.type};
+}
+
+}  // namespace
+
+void add_parking(HostParts& host) {
+  add_parked_route(host.routes, std::bind_front(list_parked, std::cref(host)));
+  host.routes.add(management::endpoints::park_entity, std::bind_front(park_entity, std::cref(host)));
+  host.routes.add(management::endpoints::unpark_entity, std::bind_front(unpark_entity, std::cref(host)));
+}
+
+void add_resume(HostParts& host, lanes::CrashBoard& crashes) {
+  host.routes.begin_section(management::Section::types);
+  host.routes.add(management::endpoints::resume_type,
+                  std::bind_front(resume_type, std::cref(host), std::ref(crashes)));
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,24 @@
+#pragma once
+// These functions register the operations with which an operator removes the causes of trouble. [control]
+
+#include "host/api/types.hpp"
+#include "host/engine/turns/crash_board.hpp"
+#include "host/features/dead_letters/letter_parts.hpp"
+#include "host/services/host_parts.hpp"
+
+namespace shoal::control {
+
+// Lists, parks and unparks entities. An entity is parked after repeated failures or by an operator, and then
+// rejects messages.
+void add_parking(HostParts& host);
+// Changes and erases entities.
+void add_edits(HostParts& host, const management::DescribeType& describe_type);
+// Closes a type's circuit breakers on this host, and ends its suspension after repeated crashes.
+void add_resume(HostParts& host, lanes::CrashBoard& crashes);
+// Lists and skips blockages (see host/features/repair/skipping.md). It gives the issues about them the
+// command that skips them, so it must follow the features that report those.
+void add_blockages(HostParts& host, const LetterParts& letters);
+// Pauses, seeks and resets sources.
+void add_source_operations(HostParts& host);
+
+}  // namespace shoal::control

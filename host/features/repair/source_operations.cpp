@@ -1,0 +1,154 @@
+#include "host/features/repair/source_operations.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "host/engine/lane.hpp"
+#include "host/features/repair/lane/source_commands.hpp"
+#include "host/features/repair/pipeline_reset.hpp"
+#include "host/features/repair/repair.hpp"
+#include "host/features/repair/routes/repair_routes.hpp"
+#include "host/modules/module_file.hpp"
+#include "host/process/data_directory.hpp"
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+Result<void> write_paused(const std::filesystem::path& file, const std::set<std::string>& names) {
+  const std::filesystem::path beside = file.string() + ".new";
+  std::ofstream out(beside);
+  for (const std::string& name : names) out << name << '\n';
+  out.close();
+  std::error_code failed;
+  if (out && modules::sync_path(beside)) {
+    std::filesystem::rename(beside, file, failed);
+    if (!failed) return modules::sync_path(file.parent_path());
+  }
+  return error(ErrorCode::failed, "cannot write {}, so nothing was changed: check its disk", file.string());
+}
+
+}  // namespace
+
+SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control)
+    : parts_(parts), control_(control) {
+  const auto config = parts_.config->get();
+  if (config->cluster.is_on()) return;
+  std::set<std::string> names;
+  std::ifstream in(process::paused_sources_file(*config));
+  for (std::string name; std::getline(in, name);) names.insert(name);
+  parts_.lanes->set_paused_sources(names);
+}
+
+SourceOperations::~SourceOperations() {
+  is_stopping_ = true;
+  seeker_.drain();
+}
+
+Result<SourceSeek::Source> SourceOperations::find(const std::string& source) const {
+  std::string names;
+  std::vector<lanes::SourceIndex> indexes;
+  if (parts_.sources != nullptr) indexes = parts_.sources->indexes();
+  for (const lanes::SourceIndex index : indexes) {
+    const auto known = parts_.sources->settings_of(index);
+    if (known == nullptr) continue;
+    if (known->name == source) return SourceSeek::Source{index, known};
+    names.append(names.empty() ? "" : ", ").append(known->name);
+  }
+  return error(ErrorCode::not_found, "this host has no source with that name; it has: {}",
+               names.empty() ? "none" : names);
+}
+
+Result<std::string> SourceOperations::type_of(const std::string& source) {
+  SHOAL_TRY(found, find(source));
+  return found.settings->type;
+}
+
+void SourceOperations::pause(management::SourceNames names,
+                             management::Callback<management::SourceNames> done) {
+  change_paused(
+      [names](std::set<std::string>& paused) { paused.insert(names.sources.begin(), names.sources.end()); },
+      done);
+}
+
+void SourceOperations::resume(management::SourceNames names,
+                              management::Callback<management::SourceNames> done) {
+  change_paused(
+      [names](std::set<std::string>& paused) {
+        for (const std::string& name : names.sources) paused.erase(name);
+      },
+      done);
+}
+
+void SourceOperations::change_paused(std::function<void(std::set<std::string>&)> change,
+                                     const management::Callback<management::SourceNames>& done) {
+  const bool is_queued = control_.put([this, change = std::move(change), done] {
+    std::set<std::string> paused = parts_.lanes->paused_sources();
+    change(paused);
+    if (const auto written = write_paused(process::paused_sources_file(*parts_.config->get()), paused);
+        !written)
+      return done(written.error());
+    parts_.lanes->set_paused_sources(paused);
+    done(management::SourceNames{{paused.begin(), paused.end()}});
+  });
+  if (!is_queued) done(error(ErrorCode::overloaded, "the control queue is full: try again"));
+}
+
+void SourceOperations::inspect(const std::string& source,
+                               management::Callback<management::SourceOnHost> done) {
+  const auto found = find(source);
+  if (!found) return done(found.error());
+  const lanes::SourceIndex index = found.value().index;
+  const management::SourceOnHost start{.id = parts_.config->get()->node.name,
+                                       .is_paused = parts_.lanes->paused_sources().contains(source),
+                                       .partition_count = parts_.sources->partitions_of(index).size()};
+  parts_.lanes->gather<lanes::PartitionState>(
+      [index](lanes::Lane& lane) { return lane.part<lanes::SourceCommands>().inspect(index); },
+      [start, done = std::move(done)](const std::vector<lanes::PartitionState>& all) {
+        management::SourceOnHost host = start;
+        for (const lanes::PartitionState& one : all) {
+          host.partitions.push_back(position_of(one));
+          if (host.is_paused && !one.undrained.empty())
+            host.obstacle = sources::name_of(one.topic, one.partition) + ": " + one.undrained;
+        }
+        done(std::move(host));
+      });
+}
+
+template <class T>
+void SourceOperations::run_on_seek_thread(std::function<T()> work, management::Callback<T> done) {
+  if (is_seeking_.exchange(true))
+    return done(error(ErrorCode::overloaded, "another seek is still running on this host: try again later"));
+  seeker_.run([this, work = std::move(work), done = std::move(done)] {
+    T outcome = work();
+    is_seeking_ = false;
+    done(std::move(outcome));
+  });
+}
+
+void SourceOperations::seek(management::Seek seek, management::Callback<management::SourceOnHost> done) {
+  const auto found = find(seek.source);
+  if (!found) return done(found.error());
+  run_on_seek_thread<management::SourceOnHost>(
+      [this, source = found.value(), seek = std::move(seek)] {
+        return SourceSeek(parts_, source, seek, is_stopping_).run();
+      },
+      std::move(done));
+}
+
+void SourceOperations::reset(management::PipelineReset reset,
+                             management::Callback<management::PipelineOnHost> done) {
+  run_on_seek_thread<management::PipelineOnHost>(
+      [this, reset = std::move(reset)] { return reset_pipeline(parts_, reset, is_stopping_); },
+      std::move(done));
+}
+
+void add_source_operations(HostParts& host) {
+  const SourceSeek::Parts parts{&host.config, &host.lanes, &host.types, host.sources, host.store};
+  add_source_routes(host.routes, host.features.make<SourceOperations>(parts, host.control));
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,68 @@
+#pragma once
+// This file defines an HTTP request and its response as plain values, and the two ways in which a handler
+// responds: immediately, or later.
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/http/rights.hpp"
+
+namespace shoal::management {
+
+class AuditEntry;
+
+// The parts of an HTTP request that the router needs. A field for a header is nullopt if the header is
+// absent. `host` is also nullopt if the Host header is repeated.
+struct Request {
+  std::string method;
+  std::string target;  // as sent, in origin form or absolute form (RFC 9112)
+  std::optional<std::string> host;
+  std::optional<std::string> origin;
+  std::optional<std::string> content_type;
+  std::optional<std::string> traceparent;
+  std::string body;
+  std::vector<std::string> idempotency_keys = {};  // one entry for each Idempotency-Key header
+  std::string authorization{};                     // empty if the header is absent or repeated
+  std::string peer{};                              // the client's address, for the audit log
+  bool is_conditional = false;                     // it has an If-Match or If-None-Match header
+
+  // `Router::admit` sets the remaining fields.
+  bool takes_body = false;                 // whether the endpoint has a request body
+  std::shared_ptr<const Caller> caller{};  // null without a valid token
+  std::shared_ptr<AuditEntry> audit{};     // null unless the request is audited
+};
+
+struct Response {
+  unsigned status = 200;
+  std::string content_type;  // empty if there is no body
+  std::string allow;         // the Allow header of a 405 response
+  std::string body;
+  // If set, the body is streamed. The function returns the next chunk, an empty string if no chunk is
+  // available yet, or nullopt at the end of the stream.
+  std::function<std::optional<std::string>()> next = {};
+  std::string headers{};  // further header lines, each ending with CRLF
+};
+
+// Hands the management thread a function that builds the response, so that the lanes (worker threads) never
+// serialize JSON. A Deliver is copyable, and is called at most once per request, from any thread.
+using Deliver = std::function<void(std::function<Response()>)>;
+
+// The result of a handler: either an immediate response, or a promise to call the request's Deliver later. If
+// that call does not come within `timeout`, the server responds with 504.
+struct Handling {
+  std::optional<Response> response;
+  std::chrono::milliseconds timeout{0};
+  // If the request results in 503, the server retries it until this period has passed since the request
+  // arrived.
+  std::chrono::milliseconds retry_period{0};
+};
+
+// The sender of a request. A request from another member is served locally, and never forwarded again.
+enum class Asker : std::uint8_t { client, member };
+
+}  // namespace shoal::management

@@ -1,0 +1,107 @@
+#include "host/http/request_guard.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+
+#include "host/http/problem.hpp"
+
+namespace shoal::management {
+namespace {
+
+char lower(char letter) {
+  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+}
+
+bool equals_ignoring_case(std::string_view left, std::string_view right) {
+  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
+                    [](char one, char other) { return lower(one) == lower(other); });
+}
+
+std::string_view trim(std::string_view text) {
+  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
+  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
+  return text;
+}
+
+bool is_loopback_ipv4(std::string_view text) {
+  for (int part = 0; part < 4; ++part) {
+    unsigned value = 0;
+    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (failure != std::errc() || value > 255 || (part == 0 && value != 127)) return false;
+    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    if (part == 3) return text.empty();
+    if (text.empty() || text.front() != '.') return false;
+    text.remove_prefix(1);
+  }
+  return false;
+}
+
+bool is_port(std::string_view text) {
+  std::uint16_t port = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), port);
+  return failure == std::errc() && end == text.data() + text.size() && port != 0;
+}
+
+bool has_media_type(std::string_view content_type, std::string_view media_type) {
+  const std::size_t semicolon = content_type.find(';');
+  if (!equals_ignoring_case(trim(content_type.substr(0, semicolon)), media_type)) return false;
+  if (semicolon == std::string_view::npos) return true;
+  const std::string_view parameter = trim(content_type.substr(semicolon + 1));
+  return equals_ignoring_case(parameter, "charset=utf-8") ||
+         equals_ignoring_case(parameter, "charset=\"utf-8\"");
+}
+
+}  // namespace
+
+bool names_us(std::string_view host) {
+  std::string_view name = host;
+  const std::size_t colon = host.rfind(':');
+  const bool has_port = colon != std::string_view::npos && (host.front() != '[' || host[colon - 1] == ']');
+  if (has_port) {
+    name = host.substr(0, colon);
+    if (!is_port(host.substr(colon + 1))) return false;
+  }
+  return equals_ignoring_case(name, "localhost") || name == "[::1]" || is_loopback_ipv4(name);
+}
+
+std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_t port) {
+  if (!request.host) {
+    return problem(400, "invalid_argument", "a request needs exactly one Host header", request.target);
+  }
+  if (names_us(*request.host)) return std::nullopt;
+  return problem(
+      421, "foreign_host",
+      fmt::format("the Host header \"{}\" does not name this machine: call localhost:{} or 127.0.0.1:{}",
+                  *request.host, port, port),
+      request.target);
+}
+
+std::optional<Response> refuse_without(const Grant& needed, const Request& request) {
+  if (!request.caller || request.caller->has(needed)) return std::nullopt;
+  return problem(403, "forbidden",
+                 fmt::format("the token \"{}\" lacks the right {}", request.caller->name, needed.text()),
+                 request.target);
+}
+
+bool is_form(const Request& request) {
+  return request.content_type && has_media_type(*request.content_type, "application/x-www-form-urlencoded");
+}
+
+std::optional<Response> refuse_unsafe(const Request& request, std::string_view body_type) {
+  if (request.method != "POST" && request.method != "PUT" && request.method != "DELETE") return std::nullopt;
+  if (request.origin) {
+    return problem(403, "origin_refused",
+                   "a request with an Origin header is refused: this port is not for web pages",
+                   request.target);
+  }
+  const bool has_type = request.content_type && has_media_type(*request.content_type, body_type);
+  const bool allows_form = request.method == "PUT" && body_type == "application/json";
+  if (request.method == "DELETE" || has_type || (allows_form && is_form(request))) return std::nullopt;
+  return problem(415, "unsupported_media_type",
+                 fmt::format("send the body with Content-Type: {}{}", body_type,
+                             (allows_form ? " or application/x-www-form-urlencoded" : "")),
+                 request.target);
+}
+
+}  // namespace shoal::management

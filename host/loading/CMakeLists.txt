@@ -1,0 +1,13 @@
+shoal_library(shoal_loading PRECOMPILED lanes
+  SOURCES
+    module_files.cpp
+    module_fit.cpp
+    module_loading.cpp
+    module_runtime.cpp
+    module_trial.cpp
+    revision_check.cpp
+    sink_writers.cpp
+    type_policies.cpp
+    type_rollouts.cpp
+  LINKS shoal_application shoal_host_base shoal_sources shoal_strategies)
+target_link_libraries(shoal_loading PRIVATE nlohmann_json::nlohmann_json)

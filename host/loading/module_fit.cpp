@@ -1,0 +1,52 @@
+#include "host/loading/module_fit.hpp"
+
+#include "host/loading/type_policies.hpp"
+#include "host/sources/source_message.hpp"
+
+namespace shoal::control {
+
+deployment::Signature signature_of(const modules::Registry::Begun& begun) {
+  deployment::Signature signature{{}, !begun.strategies.empty()};
+  for (const auto& format : begun.formats) signature.formats.insert(format->name);
+  for (const auto& type : begun.types) {
+    const modules::Behaviour& behaviour = type->behaviour;
+    deployment::Signature::Type& shown = signature.types[type->name];
+    shown = {behaviour.may_block(), behaviour.keeps_state(), behaviour.state_version(),
+             behaviour.state_version_min()};
+    for (const modules::MessageType& message : type->messages()) shown.codecs[message.name] = message.codec;
+    if (behaviour.takes_replies()) shown.handlers.emplace("on_reply");
+    if (behaviour.takes_timers()) shown.handlers.emplace("on_timer");
+    if (behaviour.takes_receive_timeouts()) shown.handlers.emplace("on_receive_timeout");
+    if (behaviour.takes_reminders()) shown.handlers.emplace("on_reminder");
+    if (behaviour.takes_alarms()) shown.handlers.emplace("on_alarm");
+  }
+  return signature;
+}
+
+Result<void> check_settings_fit(const config::Config& config, const modules::Registry::Begun& begun) {
+  for (const auto& type : begun.types) SHOAL_TRYV(type_policy(config, *type));
+  return success();
+}
+
+Result<void> check_fit(const config::Config& config, const modules::Registry::Begun& begun) {
+  SHOAL_TRYV(check_settings_fit(config, begun));
+  for (const config::Source& source : config.sources) {
+    for (const auto& type : begun.types) {
+      if (type->name == source.type) SHOAL_TRYV(sources::source_message(source, *type));
+    }
+    for (const auto& format : begun.formats) {
+      if (format->reads() || (format->name != source.format && format->name != source.key_format)) continue;
+      return error(ErrorCode::bad_config,
+                   "source '{}' has format {}, which cannot read records: choose another", source.name,
+                   format->name);
+    }
+    if (source.notified_module() == begun.generation->id() && begun.generation->offsets() == nullptr) {
+      return error(ErrorCode::bad_config, "source '{}' {} module {}, which provides no offset storage",
+                   source.name, source.listener.empty() ? "stores its offsets in" : "has its listener in",
+                   source.notified_module());
+    }
+  }
+  return success();
+}
+
+}  // namespace shoal::control

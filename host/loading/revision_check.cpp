@@ -1,0 +1,415 @@
+#include "host/loading/revision_check.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <future>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include "host/application/draft.hpp"
+#include "host/application/elements.hpp"
+#include "host/config/consistency.hpp"
+#include "host/config/document_text.hpp"
+#include "host/config/source_keys.hpp"
+#include "host/config/suggestion.hpp"
+#include "host/config/topic_pattern.hpp"
+#include "host/config/type_settings.hpp"
+#include "host/kafka/topics.hpp"
+#include "host/loading/module_fit.hpp"
+#include "host/sources/misplaced_records.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using application::Verdict;
+using config::Document;
+
+// Checks are rejected while the thread has this many jobs.
+constexpr std::size_t check_jobs_max = 64;
+constexpr std::chrono::seconds topic_timeout{5};
+
+void add_problems(const Result<void>& checked, Verdict& verdict) {
+  if (checked) return;
+  std::istringstream lines(checked.error().message);
+  for (std::string line; std::getline(lines, line);) verdict.problems.push_back(line);
+}
+
+bool differs(const Document& before, const Document& after, Document::Kind kind, const std::string& name) {
+  const Document::Element* earlier = before.find(kind, name);
+  return earlier == nullptr || *earlier != *after.find(kind, name);
+}
+
+const char* start_text(const config::Source& source) {
+  switch (source.start) {
+    case config::Start::committed:
+      return "its group's offsets, or else earliest";
+    case config::Start::earliest:
+      return "earliest";
+    case config::Start::latest:
+      return "latest";
+    case config::Start::time:
+      break;
+  }
+  return "its start time";
+}
+
+// At a canary's share, a type runs both generations with the same settings.
+Result<void> check_canary(const config::Config& current, const config::Config& next,
+                          const modules::Registry::Begun& old_one) {
+  for (const auto& type : old_one.types) {
+    if (durability_of(current, type->name) == durability_of(next, type->name)) continue;
+    return error(ErrorCode::refused, "the durability of type {} changes", type->name);
+  }
+  return check_settings_fit(next, old_one);
+}
+
+void add_losses(const deployment::Target& target, const deployment::Signature& old_one,
+                const deployment::Signature& new_one, const std::string& failed_rollback, Verdict& verdict) {
+  deployment::Differences differences = compare(old_one, new_one);
+  if (differences.one_way.empty()) differences.one_way = failed_rollback;
+  if (!differences.incompatible.empty()) verdict.problems.push_back(differences.incompatible);
+  if (!new_one.is_of_entities() && target.share != deployment::full_share) {
+    verdict.problems.push_back(
+        fmt::format("module {} has {}, and so does not support a canary: change it without --share",
+                    target.module, new_one.has_strategies ? "strategies" : "formats"));
+  }
+  for (const auto& [loss, reason] : losses_of(differences, target.share)) {
+    const bool is_implied =
+        target.allowed.has(loss) || (target.is_rollback && loss != deployment::Loss::reset);
+    if (is_implied) continue;
+    verdict.losses.push_back(
+        {target.module, std::string(management::loss_names.at(static_cast<std::size_t>(loss))), reason});
+  }
+}
+
+}  // namespace
+
+bool has_role_of(const config::HostConfig& host, const config::Module& module) {
+  return !host.cluster.is_on() || module.role.empty() ||
+         std::ranges::count(host.cluster.roles, module.role) > 0;
+}
+
+struct RevisionCheck::Work {
+  struct Module {
+    deployment::Target target;
+    std::optional<deployment::Signature> signature{};  // empty if this host cannot tell
+    std::optional<deployment::Signature> replaced{};
+    std::optional<std::pair<ModuleFiles::Place, Trial>> trial{};
+    std::string tried_sha256{};
+    std::optional<Trial> rollback_trial{};
+    std::string failed_rollback{};
+  };
+
+  const application::Revision& revision() const { return candidate.revision; }
+  bool joins_new_source(const config::Source& source) const;
+  Result<void> check_source_topics(kafka::TopicClient& client, const config::Source& source);
+  Result<void> check_topics();
+  void check_sinks();
+  void check_formats();
+
+  application::Candidate candidate;
+  Document current;
+  application::RunningTypes types;
+  Done done;
+  config::Config config{};
+  std::vector<Module> modules{};
+  modules::Formats loaded_formats{};  // of the modules that need no trial
+  Verdict verdict{};
+  std::optional<Error> setback{};  // the check has to be repeated
+};
+
+// Whether the source would forward by default but for a join, to which the revision adds a source.
+bool RevisionCheck::Work::joins_new_source(const config::Source& source) const {
+  return !source.misplaced_records && why_cannot_forward(config, source).empty() &&
+         joins_topics(config, source.type) && std::ranges::any_of(config.sources, [&](const auto& other) {
+           return other.type == source.type && current.find(Document::Kind::source, other.name) == nullptr;
+         });
+}
+
+// A type keeps its shard count unless it is reopened, and each shard needs a partition unless the source
+// forwards. A new source must not make the type a join that would hold misplaced records by default.
+Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client,
+                                                      const config::Source& source) {
+  const auto type = types.find(source.type);
+  const auto definition = revision().definitions.find(source.type);
+  const bool is_reopened =
+      definition != revision().definitions.end() && definition->second == revision().number;
+  const Document::Element* table = current.find(Document::Kind::type, source.type);
+  const bool has_log = table != nullptr && application::is_durable(*table);
+  const bool keeps_shards = type != types.end() && (!is_reopened || has_log);
+  const bool must_fit =
+      keeps_shards && misplaced_records_of(config, source) != config::MisplacedRecords::forward;
+  std::uint64_t partitions = 0;
+  for (const std::string& topic : source.topics) {
+    if (config::is_topic_pattern(topic)) continue;
+    const Result<std::uint32_t> count = client.partition_count(topic, topic_timeout);
+    if (!count && count.error().code == ErrorCode::unavailable) return count.error();
+    if (!count) {
+      verdict.problems.push_back(fmt::format("source '{}': {}", source.name, count.error().message));
+    } else if (must_fit && (count.value() < type->second.shards || joins_new_source(source))) {
+      const std::string why =
+          sources::why_scattered(config, source, {{topic, count.value()}}, type->second.shards);
+      if (!why.empty()) {
+        verdict.problems.push_back(fmt::format("source '{}': {}: {}", source.name, why,
+                                               sources::placement_advice(config, source, count.value())));
+      }
+    }
+    if (count) partitions += source.partitions.empty() ? count.value() : source.partitions.size();
+  }
+  if (partitions > 0 && differs(current, revision().document, Document::Kind::source, source.name))
+    verdict.sources[source.name] = fmt::format("{} partitions, from {}", partitions, start_text(source));
+  return success();
+}
+
+// Only the topics of new and changed sources and sinks are checked. [the thread]
+Result<void> RevisionCheck::Work::check_topics() {
+  std::unique_ptr<kafka::TopicClient> client;
+  const auto connect = [&]() -> Result<void> {
+    if (client) return success();
+    SHOAL_TRY(made, kafka::TopicClient::create(config.kafka, "shoal-" + config.node.name + "-check"));
+    client = std::move(made);
+    return success();
+  };
+  for (const config::Source& source : config.sources) {
+    if (!differs(current, revision().document, Document::Kind::source, source.name) &&
+        !joins_new_source(source))
+      continue;
+    SHOAL_TRYV(connect());
+    SHOAL_TRYV(check_source_topics(*client, source));
+  }
+  for (const config::Sink& sink : config.sinks) {
+    if (!differs(current, revision().document, Document::Kind::sink, sink.name)) continue;
+    SHOAL_TRYV(connect());
+    const Result<std::uint32_t> count = client->partition_count(sink.topic, topic_timeout);
+    if (!count && count.error().code == ErrorCode::unavailable) return count.error();
+    if (!count) verdict.problems.push_back(fmt::format("sink '{}': {}", sink.name, count.error().message));
+  }
+  return success();
+}
+
+// Every member checks the new and changed sinks, because each has its own credentials. [the thread]
+void RevisionCheck::Work::check_sinks() {
+  for (const config::Sink& sink : config.sinks) {
+    if (setback || !differs(current, revision().document, Document::Kind::sink, sink.name)) continue;
+    const Result<void> checked = check_writers(sink, loaded_formats);
+    if (checked) continue;
+    if (checked.error().code == ErrorCode::unavailable) {
+      setback = checked.error();
+    } else {
+      verdict.problems.push_back(checked.error().message);
+    }
+  }
+}
+
+void RevisionCheck::Work::check_formats() {
+  std::map<std::string, std::string> providers;  // by format
+  for (std::size_t index = 0; index < modules.size(); ++index) {
+    const config::Module& module = config.modules[index];
+    const std::optional<deployment::Signature>& signature = modules[index].signature;
+    if (!signature && module.role.empty()) return;  // it may have any format
+    if (!signature || signature->formats.empty()) continue;
+    if (!module.role.empty()) {
+      verdict.problems.push_back(
+          fmt::format("module {} has formats, which every member needs: remove its role", module.name));
+    }
+    for (const std::string& format : signature->formats) {
+      if (providers.emplace(format, module.name).second) continue;
+      verdict.problems.push_back(fmt::format("modules {} and {} both provide format {}: remove one of them",
+                                             providers[format], module.name, format));
+    }
+  }
+  const auto require = [&](const char* kind, const std::string& name, const std::string& format) {
+    if (format.empty() || providers.contains(format)) return;
+    verdict.problems.push_back(
+        fmt::format("{} '{}' needs format {}, which no module would provide: the application must have its "
+                    "module as [[modules]]",
+                    kind, name, format));
+  };
+  for (const config::Source& source : config.sources) {
+    require("source", source.name, source.format);
+    require("source", source.name, config::key_module_format(source));
+  }
+  for (const config::Sink& sink : config.sinks) {
+    require("sink", sink.name, sink.value.format);
+    if (!kafka::built_in_key_format(sink.key.format)) require("sink", sink.name, sink.key.format);
+  }
+}
+
+void RevisionCheck::check(application::Candidate candidate, const application::Revision& current,
+                          application::RunningTypes types, Done done) {
+  if (options_.thread->job_count() >= check_jobs_max)
+    return done(error(ErrorCode::unavailable, "it is checking too many revisions"));
+  const auto work =
+      std::make_shared<Work>(Work{std::move(candidate), current.document, std::move(types), std::move(done)});
+  Result<config::Resolved> resolved = resolve(work->revision().document, *options_.config->get());
+  if (!resolved) {
+    add_problems(resolved.error(), work->verdict);
+    return work->done(work->verdict);
+  }
+  for (const config::Unresolved& unresolved : resolved.value().unresolved)
+    work->verdict.problems.push_back(unresolved.message);
+  std::vector<config::Problem> latencies;
+  config::check_type_latencies(resolved.value().config, latencies);
+  for (const config::Problem& problem : latencies) work->verdict.problems.push_back(problem.text);
+  if (!work->verdict.problems.empty()) return work->done(work->verdict);
+  work->config = std::move(resolved.value().config);
+  work->config.definitions = work->revision().definitions;
+  obtain_files(work, 0);
+}
+
+// Every member gets the new files, even without the module's role, because it may become the coordinator.
+void RevisionCheck::obtain_files(const std::shared_ptr<Work>& work, std::size_t index) {
+  const application::Revision& revision = work->revision();
+  for (; index < revision.targets.size(); ++index) {
+    const deployment::Target& target = revision.targets[index];
+    if (target.since != revision.number || !is_uploaded(revision, target.module)) continue;
+    if (!work->config.node.accept_modules) break;
+    return options_.files->obtain(target.file.sha256, [this, work, index](const Result<void>& obtained) {
+      if (obtained) return obtain_files(work, index + 1);
+      if (obtained.error().code == ErrorCode::unavailable) return work->done(obtained.error());
+      work->done(Verdict{{obtained.error().message}});
+    });
+  }
+  examine_modules(*work);
+  const auto tried =
+      std::ranges::find_if(work->modules, [](const auto& one) { return one.trial.has_value(); });
+  options_.thread->put(tried == work->modules.end() ? "" : tried->trial->first.path, [this, work] {
+    run_trials(*work);
+    work->check_sinks();
+    if (work->candidate.checks_topics) {
+      if (const Result<void> checked = work->check_topics(); !checked) work->setback = checked.error();
+    }
+    return [this, work] { conclude(*work); };
+  });
+}
+
+// A module that does not run and does not change blocks no other change.
+void RevisionCheck::examine_modules(Work& work) const {
+  const application::Revision& revision = work.revision();
+  for (const config::Module& module : work.config.modules) {
+    const deployment::Target& target = *target_of(revision, module.name);
+    Work::Module& examined = work.modules.emplace_back(Work::Module{target});
+    if (!has_role_of(work.config, module)) continue;
+    const bool is_new = target.since == revision.number;
+    const auto* replaced = is_new && target.replaces ? options_.runtime->find(*target.replaces) : nullptr;
+    if (replaced != nullptr) {
+      examined.replaced = signature_of(*replaced);
+      const Result<void> fits = check_canary(*options_.config->get(), work.config, *replaced);
+      if (!fits && target.share != deployment::full_share) {
+        work.verdict.problems.push_back(fmt::format(
+            "module {} and its types' settings can only change together, so leave out --share: {}",
+            module.name, fits.error().message));
+      }
+    }
+    if (const auto* loaded = options_.runtime->find(target.file)) {
+      examined.signature = signature_of(*loaded);
+      work.loaded_formats.insert(work.loaded_formats.end(), loaded->formats.begin(), loaded->formats.end());
+      add_problems(check_fit(work.config, *loaded), work.verdict);
+    } else if (is_new) {
+      const auto place =
+          options_.files->place_of(*revision.document.find(Document::Kind::module, module.name));
+      const bool may_lack = work.candidate.tolerates_missing_paths && !is_uploaded(revision, module.name);
+      std::error_code ignored;
+      if (may_lack && (!place || !std::filesystem::exists(place.value().path, ignored))) continue;
+      if (!place) add_problems(place.error(), work.verdict);
+      if (!place) continue;
+      if (replaced != nullptr && !target.is_rollback)
+        examined.rollback_trial = rollback_trial(work, *replaced->generation);
+      examined.trial = {place.value(), options_.files->next_trial()};
+      examined.trial->second.settings = trial_settings(module.config, revision.document, work.config);
+      examined.trial->second.load_timeout_ms = work.config.node.module_load_timeout_ms;
+    }
+  }
+}
+
+// A rollback loads the file again, which a library that remembers the first load may not tolerate.
+std::optional<Trial> RevisionCheck::rollback_trial(const Work& work,
+                                                   const modules::Generation& replaced) const {
+  const auto config = options_.config->get();
+  const auto module = std::ranges::find(config->modules, replaced.id(), &config::Module::name);
+  if (replaced.mapping().shared_libraries.empty() || module == config->modules.end()) return std::nullopt;
+  return Trial{.copy = replaced.copy(),
+               .source = replaced.source(),
+               .loaded_copies = {},
+               .mapped_modules = {},
+               .settings = trial_settings(module->config, work.current, *config),
+               .is_rollback = true};
+}
+
+// [the thread]
+void RevisionCheck::run_trials(Work& work) const {
+  for (Work::Module& module : work.modules) {
+    if (!module.trial) continue;
+    auto rollback = std::async([&]() -> std::string {
+      if (!module.rollback_trial) return "";
+      const Result<TriedModule> again = options_.files->run_trial(*module.rollback_trial);
+      if (again || again.error().code != ErrorCode::refused) return "";
+      return fmt::format("the running file can't be loaded again, so it could not be rolled back to ({})",
+                         again.error().message);
+    });
+    const Result<modules::ModuleFile> file = options_.files->read(module.trial->first);
+    Result<TriedModule> tried =
+        file ? options_.files->run_trial(module.trial->second, file.value()) : file.error();
+    module.failed_rollback = rollback.get();
+    if (tried) {
+      module.signature = std::move(tried.value().signature);
+      module.tried_sha256 = file.value().sha256;
+    } else if (tried.error().code == ErrorCode::unavailable) {
+      work.setback = tried.error();
+    } else if (tried.error().code != ErrorCode::deadline) {  // a slow module is checked when it is loaded
+      work.verdict.problems.push_back(
+          fmt::format("module {}: {}", module.target.module, tried.error().message));
+    }
+  }
+}
+
+void RevisionCheck::conclude(Work& work) const {
+  if (work.setback && work.verdict.problems.empty())
+    return work.done(error(ErrorCode::unavailable, work.setback->message));
+  std::map<std::string, std::string> providers;  // by type
+  bool knows_all_types = true;
+  for (const Work::Module& module : work.modules) {
+    knows_all_types = knows_all_types && module.signature;
+    if (!module.signature) continue;
+    if (!module.tried_sha256.empty()) options_.runtime->passed_trial(module.tried_sha256);
+    if (module.replaced)
+      add_losses(module.target, *module.replaced, *module.signature, module.failed_rollback, work.verdict);
+    for (const auto& [type, shown] : module.signature->types) {
+      const auto [provider, is_first] = providers.emplace(type, module.target.module);
+      if (is_first) continue;
+      work.verdict.problems.push_back(
+          fmt::format("modules {} and {} both provide type {}: remove one of them", provider->second,
+                      module.target.module, type));
+    }
+  }
+  std::set<std::string> types;
+  for (const auto& [type, module] : providers) types.insert(type);
+  for (const config::Source& source : work.config.sources) {
+    if (!knows_all_types || types.contains(source.type) ||
+        !differs(work.current, work.revision().document, Document::Kind::source, source.name))
+      continue;
+    work.verdict.problems.push_back(
+        fmt::format("source '{}' feeds type {}, which no module provides: add its module as [[modules]]",
+                    source.name, source.type));
+  }
+  // With a misspelt name, the type that was meant would run without its settings.
+  for (const config::EntityType& type : work.config.types) {
+    if (!knows_all_types || types.empty() || types.contains(type.name) ||
+        work.current.find(Document::Kind::type, type.name) != nullptr ||
+        work.revision().document.find(Document::Kind::type, type.name) == nullptr)
+      continue;
+    const std::string meant = config::nearest(type.name, {types.begin(), types.end()});
+    work.verdict.problems.push_back(fmt::format(
+        "no module provides the type of [types.{}]: {}", type.name,
+        meant.empty() ? "add its module, or remove the table" : fmt::format("did you mean {}?", meant)));
+  }
+  work.check_formats();
+  add_problems(options_.check_host(work.config, types), work.verdict);
+  work.done(work.verdict);
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,115 @@
+// Goal: a partition judges its records, and advances its watermark, by its contents alone. Method: made-up
+// records and probes.
+#include "host/engine/partitions/partition_time.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::lanes {
+namespace {
+
+class PartitionTimeTest : public testing::Test {
+ protected:
+  using Reason = DeadLetterReason;
+
+  PartitionTimeTest() { start({config::RecordTime::timestamp, 10, 4'000}); }
+
+  void start(const config::SourceTime& rules) {
+    SourcePlan source;
+    source.time = rules;
+    source.ahead_records_max = 3;
+    time_.emplace(source, std::make_shared<PartitionWatermark>(Offset{0}, -1), counters_);
+  }
+  Reason consume(std::int64_t timestamp_ms, std::optional<std::int64_t> message_ms = {}) {
+    record_ = {};
+    record_.offset = next_++;
+    record_.timestamp_ms = timestamp_ms;
+    record_.timing = message_ms ? SHOAL_TIMING_TIMED : SHOAL_TIMING_NONE;
+    record_.event_time_ms = message_ms.value_or(0);
+    time_->observe(record_, now_);
+    return time_->judge(record_, now_);
+  }
+  // Probes once a second, and returns the watermark.
+  std::int64_t probe(int times, Offset end, std::optional<Offset> finished = Offset{0}) {
+    counters_.probed_uncommitted_end = end.value;
+    for (int i = 0; i < times; ++i) {
+      counters_.probed_ms = now_.wall_ms += 1'000;
+      time_->advance_if_idle(finished);
+    }
+    return watermark();
+  }
+  std::int64_t watermark() const { return time_->watermark().newest_ms(); }
+
+  PartitionCounters counters_;
+  std::optional<PartitionTime> time_;
+  PartitionTime::Now now_{100'010};
+  shoal_record record_{};
+  std::int64_t next_ = 0;
+};
+
+TEST_F(PartitionTimeTest, ARecordBelowItsPartitionsOrItsShardsWatermarkIsLate) {
+  EXPECT_EQ(consume(100), Reason::none);
+  EXPECT_EQ(consume(90), Reason::none);
+  EXPECT_EQ(consume(89), Reason::late);
+  EXPECT_EQ(consume(-1), Reason::no_time);
+  EXPECT_EQ(counters_.disorder_max_ms, 11);
+  now_.shard_watermark_ms = 500;
+  EXPECT_EQ(consume(499), Reason::late);
+}
+
+TEST_F(PartitionTimeTest, ALateRecordMayRunUntimed) {
+  start({config::RecordTime::timestamp, 0, {}, config::LateRecords::run});
+  consume(100);
+  EXPECT_EQ(record_.timing, SHOAL_TIMING_TIMED);
+  EXPECT_EQ(consume(99), Reason::none);
+  EXPECT_EQ(record_.timing, SHOAL_TIMING_UNTIMED);
+  EXPECT_EQ(counters_.late, 1U);
+}
+
+TEST_F(PartitionTimeTest, TheWatermarkFollowsNeitherTheFutureNorATimeAfterTheTimestamp) {
+  start({config::RecordTime::message, 10});
+  consume(100, 5'000);
+  EXPECT_EQ(consume(now_.wall_ms, now_.wall_ms + 60'001), Reason::none);
+  time_->anticipate(Offset{next_}, 9'000, now_);
+  EXPECT_EQ(watermark(), 90);
+  EXPECT_EQ(counters_.future, 1U);
+  consume(-1, 200);
+  EXPECT_EQ(watermark(), 190);
+}
+
+TEST_F(PartitionTimeTest, RewindingAndAnticipatingChangeNoVerdict) {
+  for (int pass = 0; pass < 2; ++pass) {
+    next_ = 0;
+    EXPECT_EQ(consume(100), Reason::none);
+    time_->anticipate(Offset{next_}, 500, now_);
+    EXPECT_EQ(watermark(), 490);
+    EXPECT_EQ(consume(500), Reason::none);
+  }
+}
+
+TEST_F(PartitionTimeTest, OnlyAFullyReadPartitionIsIdle) {
+  EXPECT_EQ(probe(9, Offset{1}), -1) << "unread, unfinished, or in an open transaction";
+  EXPECT_EQ(probe(9, Offset{0}, std::nullopt), -1) << "paused or failed";
+  EXPECT_EQ(probe(4, Offset{0}), -1);
+  probe(1, Offset{0});
+  EXPECT_EQ(watermark(), now_.wall_ms - 4'010);
+}
+
+TEST_F(PartitionTimeTest, ProducersGetTheWholeTimeoutAfterAnOutage) {
+  const std::int64_t before_ms = probe(5, Offset{0});
+  EXPECT_EQ(probe(9, Offset{unknown_offset}), before_ms);
+  EXPECT_EQ(probe(4, Offset{0}), before_ms);
+  now_.wall_ms += 60'000;  // a frozen broker has answered late
+  EXPECT_EQ(probe(4, Offset{0}), before_ms);
+  EXPECT_GT(probe(1, Offset{0}), before_ms);
+}
+
+TEST_F(PartitionTimeTest, AlignmentLooksBackOneWindowOfRecords) {
+  for (const std::int64_t time_ms : {100, 200}) consume(time_ms);
+  EXPECT_EQ(time_->alignment().oldest_ms(), INT64_MIN);
+  for (const std::int64_t time_ms : {300, 400}) consume(time_ms);
+  EXPECT_EQ(time_->alignment().oldest_ms(), 190);
+  EXPECT_EQ(time_->alignment().newest_ms(), 390);
+}
+
+}  // namespace
+}  // namespace shoal::lanes

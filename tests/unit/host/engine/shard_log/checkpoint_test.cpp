@@ -1,0 +1,111 @@
+// Goal: a checkpoint comes when it is due, and repeats all that the log before it had. Method: a fake log.
+
+#include "host/engine/shard_log/checkpoint.hpp"
+
+#include <gtest/gtest.h>
+
+#include <array>
+#include <string>
+
+#include "host/engine/messages/entity_ref.hpp"
+#include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
+
+namespace shoal::lanes::journal_parts_test {
+namespace {
+
+class CheckpointTest : public WithOpenLog {
+ protected:
+  CheckpointTest() { tables_.emits.claimed(claim_at(1)); }
+
+  ShardTables tables_{{.log = appender_, .ownership = ownership_, .type = "note", .outputs = &outputs_}};
+  Checkpoint checkpoint_{{appender_, ownership_, tables_}, 10};
+};
+
+TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {
+  appender_.replayed(9);
+  EXPECT_FALSE(checkpoint_.is_due());
+  appender_.replayed(1);
+  EXPECT_TRUE(checkpoint_.is_due());
+  checkpoint_.begin();
+  ASSERT_TRUE(checkpoint_.try_end());
+  appender_.replayed(2 * checkpoint_.bytes() - 1);
+  EXPECT_FALSE(checkpoint_.is_due());
+  appender_.replayed(1);
+  EXPECT_TRUE(checkpoint_.is_due());
+}
+
+TEST_F(CheckpointTest, RepeatsUnacknowledgedTellsInRecordsThatFit) {
+  TellWindows::Window& window = tables_.tells.windows().window_of("peer", {}, 0);
+  for (int i = 0; i < 100; ++i) tables_.tells.windows().add(window, {"b", "do", std::string(100, 'x')}, 0);
+  checkpoint_.begin();
+  ASSERT_TRUE(checkpoint_.try_end());
+  std::string repeated;
+  for (std::size_t sequence = 2; sequence < log_.size(); ++sequence) {
+    for (const journal::TellBlock& block : log_.body<journal::CheckpointPart>(sequence).tells)
+      repeated += block.tells;
+  }
+  EXPECT_EQ(repeated, window.block(0, 100).tells);
+}
+
+TEST_F(CheckpointTest, TellsCountAQuarterTowardsTheInterval) {
+  const Checkpoint checkpoint{{appender_, ownership_, tables_}, 1'000};
+  TellWindows::Window& window = tables_.tells.windows().window_of("peer", {}, 0);
+  tables_.tells.windows().add(window, {"b", "do", std::string(1'000, 'x')}, 0);
+  const std::array blocks = {window.block(0, 1)};
+  journal::States record;
+  record.effects.tells = blocks;
+  for (int i = 0; i < 4; ++i) {
+    EXPECT_FALSE(checkpoint.is_due());
+    appender_.append(record);
+  }
+  EXPECT_TRUE(checkpoint.is_due());
+}
+
+TEST_F(CheckpointTest, ANewOwnerReadsFromTheBeginOfTheLastOneThatHasEnded) {
+  appender_.replayed(1'000);
+  checkpoint_.begin();
+  appender_.replayed(10);
+  EXPECT_EQ(checkpoint_.log_bytes(), 1'010 + checkpoint_.bytes());
+  ASSERT_TRUE(checkpoint_.try_end());
+  EXPECT_EQ(checkpoint_.log_bytes(), 10 + checkpoint_.bytes());
+  checkpoint_.revoke();
+  EXPECT_EQ(checkpoint_.log_bytes(), 0U);
+}
+
+TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCommits) {
+  checkpoint_.begin();
+  ASSERT_TRUE(checkpoint_.try_end());
+  checkpoint_.request();
+  EXPECT_FALSE(checkpoint_.is_due());
+  ownership_.count_through(journal::Sequence{2});
+  checkpoint_.request();
+  EXPECT_TRUE(checkpoint_.is_due());
+}
+
+TEST_F(CheckpointTest, WaitsForEmitsFromBeforeItsBeginOnly) {
+  tables_.emits.add(appender_.next(), 1);
+  appender_.append(journal::States{});
+  checkpoint_.begin();
+  tables_.emits.add(appender_.next(), 1);
+  appender_.append(journal::States{});
+  EXPECT_FALSE(checkpoint_.try_end());
+  tables_.emits.acknowledged(0);
+  EXPECT_TRUE(checkpoint_.try_end());
+}
+
+TEST_F(CheckpointTest, RepeatsEntitiesRemindersAndPositions) {
+  tables_.remembered.entities().add("a", hash_of("a"));
+  tables_.reminders.apply("a", {"wake", 50, ""});
+  tables_.positions.add_logged(journal::SourcePosition{7, 0, 4});
+  checkpoint_.begin();
+  EXPECT_FALSE(checkpoint_.try_end());
+  ASSERT_TRUE(checkpoint_.try_end());
+  EXPECT_EQ(log_.body<journal::EntitiesStarted>(2).entities.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointPart>(3).reminders.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointPart>(4).sources.size(), 1U);
+  EXPECT_EQ(log_.body<journal::CheckpointEnd>(5).begin.value, 1U);
+  EXPECT_EQ(appender_.new_bytes(), 0U);
+}
+
+}  // namespace
+}  // namespace shoal::lanes::journal_parts_test

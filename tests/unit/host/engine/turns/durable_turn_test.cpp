@@ -1,0 +1,76 @@
+// Goal: a turn's changes to rows are limited and can be undone, and only their net growth counts against the
+// host's memory for rows and reminders. Method: turns on a shard whose budget is full.
+
+#include "host/engine/turns/durable_turn.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <string_view>
+
+#include "journal/record.hpp"
+
+namespace shoal::lanes {
+namespace {
+
+class DurableTurnTest : public testing::Test {
+ protected:
+  DurableTurnTest() {
+    reminders_.apply("a", {"old", 1, "content"});
+    rows_.put("a", "old", "value");
+    turn_.begin(reminders_);
+    turn_.rows().begin(rows_, 1'000);
+  }
+  void set(std::string_view name, std::string_view content = "content") {
+    turn_.change_reminder("a", {name, 5, content});
+  }
+  void cancel(std::string_view name) { turn_.change_reminder("a", {name, journal::reminder_cancelled, {}}); }
+  shoal_status put(std::string_view key, std::string_view value) { return turn_.rows().put("a", key, value); }
+  bool exceeds() const { return turn_.exceeds_row_budget("a"); }
+
+  RowBudget budget_{0};
+  Reminders reminders_{&budget_};
+  Rows rows_{Rows::Options{&budget_}};
+  DurableTurn turn_;
+};
+
+TEST_F(DurableTurnTest, AReminderMayReplaceAnotherAtTheBound) {
+  set("old");
+  EXPECT_FALSE(exceeds());
+  set("old", "longer content");
+  EXPECT_TRUE(exceeds());
+  set("new");
+  for (const char* name : {"old", "old", "none"}) cancel(name);
+  EXPECT_FALSE(exceeds());
+  set("two");
+  EXPECT_TRUE(exceeds()) << "a reminder frees its memory only once";
+  budget_.bytes_max = 1'000'000;
+  EXPECT_FALSE(exceeds());
+}
+
+TEST_F(DurableTurnTest, ARowMayReplaceAnotherAtTheBound) {
+  put("new", "value");
+  EXPECT_TRUE(exceeds());
+  EXPECT_EQ(turn_.rows().erase("a", "old"), SHOAL_STATUS_OK);
+  EXPECT_FALSE(exceeds());
+  turn_.clear();
+  EXPECT_EQ(rows_.size(), 1U);
+  EXPECT_NE(rows_.find("a", "old"), nullptr);
+}
+
+TEST_F(DurableTurnTest, OnlyTheLastValueOfARowCountsTowardsTheLimit) {
+  for (std::size_t size = 900; size > 800; --size)
+    ASSERT_EQ(put("big", std::string(size, 'x')), SHOAL_STATUS_OK);
+  EXPECT_EQ(turn_.rows().size(), 1U);
+  EXPECT_EQ(put("other", std::string(200, 'x')), SHOAL_STATUS_TOO_LARGE);
+  EXPECT_EQ(rows_.find("a", "other"), nullptr);
+}
+
+TEST_F(DurableTurnTest, AnUnchangedRowIsNotAChange) {
+  put("old", "value");
+  EXPECT_EQ(turn_.rows().erase("a", "none"), SHOAL_STATUS_NOT_FOUND);
+  EXPECT_FALSE(turn_.changes_rows_or_reminders());
+}
+
+}  // namespace
+}  // namespace shoal::lanes

@@ -1,0 +1,49 @@
+// Goal: the sampler attributes the threads' time to entities, and tells one long turn from many short ones.
+// Method: the test enters and leaves turns between the samples.
+#include "host/features/diagnostics/turn_sampler.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::control {
+namespace {
+
+TEST(TurnSampler, SharesCoverOnlyTheWindow) {
+  lanes::TurnWatch watch;
+  TurnSampler sampler({&watch}, 100);
+  for (std::int64_t now_ms = 0; now_ms < 200; ++now_ms) {
+    if (now_ms % 4 == 3) {
+      sampler.sample(now_ms);
+      continue;
+    }
+    const lanes::WatchedTurn turn(watch, lanes::TypeNumber{1},
+                                  now_ms < 100      ? "old"
+                                  : now_ms % 4 == 0 ? "cold"
+                                                    : "hot");
+    sampler.sample(now_ms);
+  }
+  const TurnSampler::Profile profile = sampler.profile();
+  EXPECT_NEAR(profile.busy, 0.75, 1e-9);
+  ASSERT_EQ(profile.entities.size(), 2U);
+  EXPECT_EQ(profile.entities[0].entity.id(), "hot");
+  EXPECT_NEAR(profile.entities[0].share, 0.5, 1e-9);
+  EXPECT_TRUE(profile.running.empty());
+}
+
+TEST(TurnSampler, KnowsSinceWhenEachTurnRuns) {
+  lanes::TurnWatch busy;
+  lanes::TurnWatch hung;
+  TurnSampler sampler({&busy, &hung}, 100);
+  const lanes::WatchedTurn long_turn(hung, lanes::TypeNumber{1}, "hung");
+  for (std::int64_t now_ms = 10; now_ms <= 500; now_ms += 10) {
+    const lanes::WatchedTurn short_turn(busy, lanes::TypeNumber{1}, "busy");
+    sampler.sample(now_ms);
+  }
+  const TurnSampler::Profile profile = sampler.profile();
+  ASSERT_EQ(profile.running.size(), 2U);
+  EXPECT_EQ(profile.running[0].turn.id(), "hung");
+  EXPECT_EQ(profile.running[0].since_ms, 10);
+  EXPECT_EQ(profile.running[1].since_ms, 500);
+}
+
+}  // namespace
+}  // namespace shoal::control
