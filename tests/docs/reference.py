@@ -7,8 +7,16 @@ import pathlib
 import subprocess
 import sys
 
+import http_reference
+
 FOLDER = pathlib.Path(__file__).resolve().parents[2] / "docs" / "reference"
-PAGES = ("commands", "configuration", "metrics")
+PAGES = ("commands", "configuration", "http-api", "metrics")
+
+
+def generate(shoal, page):
+    if page == "http-api":
+        return http_reference.render(http_reference.served_document(shoal))
+    return subprocess.check_output([shoal, "dev", "reference", page], encoding="utf-8")
 
 
 def main():
@@ -19,7 +27,7 @@ def main():
     stale = []
     for page in PAGES:
         path = FOLDER / f"{page}.md"
-        generated = subprocess.check_output([options.shoal, "dev", "reference", page], encoding="utf-8")
+        generated = generate(options.shoal, page)
         if options.write:
             path.write_text(generated, encoding="utf-8")
         saved = path.read_text(encoding="utf-8")

@@ -54,7 +54,3 @@ add_test(NAME test_unit_host_management.openapi_responses
 set_tests_properties(test_unit_host_management.openapi_responses PROPERTIES
   LABELS unit TIMEOUT 120 SKIP_RETURN_CODE 77
   ENVIRONMENT "SHOAL_SCRIPTED_SERVER=$<TARGET_FILE:management_scripted_server>")
-add_test(NAME test_unit_host_management.reference
-         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_reference.py)
-set_tests_properties(test_unit_host_management.reference PROPERTIES
-  LABELS unit TIMEOUT 120 ENVIRONMENT "SHOAL_SCRIPTED_SERVER=$<TARGET_FILE:management_scripted_server>")
