@@ -1,6 +1,7 @@
 #include "host/engine/turns/owned_input.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <string>
 #include <utility>
 #include <vector>
@@ -84,9 +85,10 @@ OwnedInput::OwnedInput(const Input& input) : input_(input) {
 
 template <class Storage>
 Storage& OwnedInput::allocate() {
-  const auto storage = std::make_shared<Storage>();
-  storage_ = storage;
-  return *storage;
+  auto storage = std::make_shared<Storage>();
+  Storage& own = *storage;
+  storage_ = std::move(storage);
+  return own;
 }
 
 // Even the largest letter has to fit into an empty queue.
@@ -102,15 +104,20 @@ void OwnedInput::copy(const ReplayedLetter& letter) {
 }
 
 void OwnedInput::copy(const Envelope& message) {
+  bytes_ += message.size();
+  // Every message to a blocking type is copied, so this takes a single allocation.
+  if (!message.is_forward()) {
+    auto words = std::make_shared<std::uint64_t[]>(message.size() / sizeof(std::uint64_t));
+    input_ = Input::of(*static_cast<const Envelope*>(std::memcpy(words.get(), &message, message.size())));
+    storage_ = std::move(words);
+    return;
+  }
   struct Storage {
     EnvelopeBuffer envelope;
     std::unique_ptr<ForwardedRecord> forwarded;  // a view of `envelope`
   };
   auto& own = allocate<Storage>();
   const Envelope& copied = own.envelope.add(message);
-  bytes_ += copied.size();
-  input_ = Input::of(copied);
-  if (!copied.is_forward()) return;
   own.forwarded = std::make_unique<ForwardedRecord>(to_view(copied.body()));
   bytes_ += own.forwarded->decompress();
   input_ = Input::of(copied, own.forwarded->record());

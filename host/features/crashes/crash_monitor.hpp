@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "host/api/check.hpp"
+#include "host/api/health_issue.hpp"
 #include "host/engine/turns/crash_board.hpp"
 #include "host/loading/module_loading.hpp"
 #include "host/services/other_members.hpp"

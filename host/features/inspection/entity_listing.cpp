@@ -72,6 +72,8 @@ std::string write_listing_page(lanes::EntityScan& scan, management::ListingCurso
 // A copy travels between the lane and the control thread.
 struct ListingPage {
   void run_pass() const {
+    const auto type = open_type.lock();
+    if (!type) return done(error(ErrorCode::unavailable, "the type has been closed: try again"));
     const auto on_pass = [*this](const Result<void>& pass) {
       if (!pass) return done(pass.error());
       if (!host.control.put([*this] { finish_pass(); }))
@@ -92,7 +94,7 @@ struct ListingPage {
   }
 
   const HostParts& host;
-  std::shared_ptr<const lanes::OpenType> type;
+  std::weak_ptr<const lanes::OpenType> open_type;  // a queued page must not keep the module loaded
   management::ListingCursor cursor;
   std::shared_ptr<lanes::EntityScan> scan;
   management::Callback<std::string> done;
