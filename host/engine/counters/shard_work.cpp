@@ -19,9 +19,9 @@ constexpr std::int64_t samples_in_mean = 8;
 
 // A clock read takes as long as a fast turn. Two reads measure that overhead, which is then subtracted.
 void ShardWork::begin_sample(const LaneClock& clock) {
-  const std::int64_t first_ns = clock.steady_ns();
-  const std::int64_t second_ns = clock.steady_ns();
-  sample_began_ns_ = second_ns + (second_ns - first_ns);
+  const std::int64_t before_ns = clock.steady_ns();
+  const std::int64_t after_ns = clock.steady_ns();
+  sample_began_ns_ = after_ns + (after_ns - before_ns);
 }
 
 void ShardWork::end_sample(const LaneClock& clock) {

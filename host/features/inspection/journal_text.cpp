@@ -14,14 +14,11 @@
 #include "host/api/percent.hpp"
 #include "host/engine/turns/letter.hpp"
 #include "host/engine/turns/turn_trace.hpp"
-#include "journal/hex.hpp"
 
 namespace shoal::control {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-std::string hex(std::uint64_t number) { return journal::hex(number, 16); }
 
 const char* name_of(journal::RecordKind kind) {
   switch (kind) {
