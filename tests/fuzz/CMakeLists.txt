@@ -77,7 +77,7 @@ shoal_fuzz_target(sdk_row shoal::msgpack)
 shoal_fuzz_target(sdk_state shoal::testkit shoal::json shoal::msgpack)
 shoal_fuzz_target(registry_record registry_linked)
 shoal_fuzz_target(tracing shoal_otlp)
-shoal_fuzz_target(section shoal_envelopes)
+shoal_fuzz_target(section shoal_codec shoal_envelopes)
 set(section_sources messages/entity_ref.cpp messages/hosts.cpp remote/wire.cpp)
 list(TRANSFORM section_sources PREPEND ${PROJECT_SOURCE_DIR}/host/engine/)
 target_sources(fuzz_section PRIVATE ${section_sources})  # the lanes' library needs Kafka and threads
