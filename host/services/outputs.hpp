@@ -23,6 +23,10 @@
 #include "host/sources/output_topics.hpp"
 #include "host/transactions/transaction_thread.hpp"
 
+namespace shoal::lanes {
+class Lane;
+}
+
 namespace shoal::control {
 
 class Outputs {
