@@ -97,7 +97,7 @@ TEST_F(DeadLetterRecordTest, AReplayHasTheOriginalHeadersAndPosition) {
 }
 
 TEST_F(DeadLetterRecordTest, IsListedUnderItsEntitysIdWhereThatIsNotItsKey) {
-  Source source({{"shoal-message", "an original header"}});
+  Source source(Headers{{"shoal-message", "an original header"}});
   source.record.key = to_bytes(std::string_view("key"));
   source.record.entity_id = to_bytes(std::string_view("id"));
   const auto type = registry_.find_type("register");
