@@ -181,10 +181,12 @@ struct LaneConsumer::State {
   // A partition that starts at a symbolic offset cannot be resumed, and so not suspended, before its first
   // record. Assignments fail only after a fatal error of the client.
   void limit_prefetch() {
-    const auto decision = limiter.check(Clock::now(), [this](PartitionSlot index) -> std::size_t {
-      const Slot& slot = at(index);
-      return slot.next == any_offset ? 0 : rd_kafka_queue_length(slot.queue.get()) + slot.ahead.size();
-    });
+    const auto decision =
+        limiter.check(Clock::now(), [this](PartitionSlot index) -> PrefetchLimiter::Backlog {
+          const Slot& slot = at(index);
+          if (slot.next == any_offset) return {};
+          return {rd_kafka_queue_length(slot.queue.get()) + slot.ahead.size(), !slot.end};
+        });
     if (const auto stopped = stop_fetching(decision.suspend); !stopped)
       handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
     if (!decision.resume) return;

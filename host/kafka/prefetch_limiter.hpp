@@ -23,8 +23,12 @@ namespace shoal::kafka {
 class PrefetchLimiter {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
-  // Returns the number of records in the queue of a partition that is not suspended.
-  using QueueLength = std::function<std::size_t(PartitionSlot)>;
+  struct Backlog {
+    std::size_t queued = 0;  // records
+    bool is_behind = false;  // fetching has not reached the partition's end since it started
+  };
+  // Is called only for partitions that are not suspended.
+  using ReadBacklog = std::function<Backlog(PartitionSlot)>;
 
   struct Decision {
     std::vector<PartitionSlot> suspend;
@@ -45,19 +49,21 @@ class PrefetchLimiter {
   void taken(PartitionSlot slot, std::span<const shoal_record> records);
 
   // The caller must carry out the decision. Frequent calls are cheap.
-  Decision check(TimePoint now, const QueueLength& length_of);
+  Decision check(TimePoint now, const ReadBacklog& backlog_of);
 
  private:
   struct Queue {
     bool is_suspended = false;
     bool is_wanted = false;        // the lane has asked for records since the suspension
+    bool is_behind = false;        // at the last check
+    bool takes_turns = false;      // it has been suspended before
     std::size_t record_bytes = 0;  // the mean size of the records that were taken last
     std::size_t bytes = 0;         // the estimated memory at the last check
     std::uint64_t read_at = 0;     // `taken_bytes_` when the queue was last read or empty
     std::optional<Partition> join{};
   };
 
-  std::size_t measure(const QueueLength& length_of);
+  std::size_t measure(const ReadBacklog& backlog_of);
   std::optional<PartitionSlot> next_to_resume(TimePoint now, std::size_t total_bytes) const;
   void toggle(PartitionSlot slot);
 
@@ -66,6 +72,7 @@ class PrefetchLimiter {
   std::vector<PartitionSlot> order_;  // by the time of the last suspension or resumption, oldest first
   std::uint64_t taken_bytes_ = 0;     // the keys and values of all records so far
   std::size_t record_bytes_ = 0;      // the estimate for partitions that have not been read yet
+  std::size_t batch_bytes_ = 0;       // the queue that was last dropped as excess
   std::int64_t wanted_count_ = 0;
   TimePoint checked_at_{};
   TimePoint resumed_at_{};

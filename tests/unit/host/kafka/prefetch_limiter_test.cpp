@@ -19,7 +19,9 @@ class PrefetchLimiterTest : public testing::Test {
   }
   PrefetchLimiter::Decision check_after(int ms) {
     now_ += std::chrono::milliseconds(ms);
-    return limiter_.check(now_, [this](PartitionSlot slot) { return lengths_.at(slot.value); });
+    return limiter_.check(now_, [this](PartitionSlot slot) {
+      return PrefetchLimiter::Backlog{lengths_.at(slot.value), are_behind_};
+    });
   }
   void take(PartitionSlot slot, std::size_t bytes) {
     shoal_record record{};
@@ -29,6 +31,7 @@ class PrefetchLimiterTest : public testing::Test {
 
   PrefetchLimiter limiter_{480'000};  // 1,000 empty records
   std::array<std::size_t, 3> lengths_{};
+  bool are_behind_ = false;
   PrefetchLimiter::TimePoint now_{};
 };
 
@@ -63,6 +66,31 @@ TEST_F(PrefetchLimiterTest, OversizedBatchesTakeTurns) {
   EXPECT_EQ(check_after(10).resume, slot_b);
   EXPECT_FALSE(limiter_.has_waiting());
   EXPECT_FALSE(check_after(60'000).resume) << "the lane has not asked for the third partition";
+}
+
+TEST_F(PrefetchLimiterTest, AnOverrunSuspendsAPartitionThatIsBehindBeforeItsBatchArrivesButOnlyOnce) {
+  are_behind_ = true;
+  lengths_ = {0, 5'000, 0};
+  EXPECT_EQ(check_after(10).suspend, Slots{});
+  lengths_ = {0, 5'000, 5'000};
+  EXPECT_EQ(check_after(10).suspend, (Slots{slot_a, slot_b}));
+  limiter_.taken(slot_a, {});
+  limiter_.taken(slot_b, {});
+  EXPECT_EQ(check_after(2'000).resume, slot_a);
+  EXPECT_EQ(check_after(2'000).resume, slot_b);
+  EXPECT_EQ(check_after(10).suspend, Slots{slot_c});
+}
+
+TEST_F(PrefetchLimiterTest, MemoryIsReservedForAResumedPartitionsBatchUntilATimeout) {
+  are_behind_ = true;
+  lengths_ = {5'000, 5'000, 5'000};
+  EXPECT_EQ(check_after(10).suspend, (Slots{slot_a, slot_b}));
+  lengths_ = {};
+  limiter_.taken(slot_a, {});
+  limiter_.taken(slot_b, {});
+  EXPECT_EQ(check_after(10).resume, slot_a);
+  EXPECT_FALSE(check_after(90).resume);
+  EXPECT_EQ(check_after(10).resume, slot_b);
 }
 
 TEST_F(PrefetchLimiterTest, AnUnreadQueueDoesNotPinTheResponsesOfOthers) {
