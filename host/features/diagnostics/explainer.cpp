@@ -206,6 +206,10 @@ Result<Explainer::Subject> Explainer::resolve(const std::string& about) const {
     if (about == report.topic) return Subject{Kind::type, "", report.type};
     if (about == partition_name(report)) return Subject{Kind::partition, about, report.type, report.shard};
   }
+  // A source has no reports until it has started.
+  for (const auto config = options_.config->get(); const config::Source& source : config->sources) {
+    if (std::ranges::count(source.topics, about) > 0) return Subject{Kind::type, "", source.type};
+  }
   const std::size_t split = about.find_first_of(" /");
   const auto type = counts.find(about.substr(0, split));
   if (type == counts.end()) return unknown(about);
