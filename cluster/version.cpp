@@ -29,8 +29,10 @@ Result<void> Build::check(Version version, std::string_view subject) const {
 }
 
 const Build& this_build() {
-  static const Build build{
-      SHOAL_VERSION, supported_version_min, supported_version_max, {{"types.latency", 2}}};
+  static const Build build{SHOAL_VERSION,
+                           supported_version_min,
+                           supported_version_max,
+                           {{"types.latency", 2}, {"types.dead_letter_overflow", 2}}};
   return build;
 }
 

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "host/application/lifecycle.hpp"
+#include "host/application/stored_history.hpp"
 #include "host/config/current_config.hpp"
 #include "host/config/memory_budget.hpp"
 #include "host/config/reload.hpp"
@@ -23,6 +24,7 @@
 #include "host/features/crashes/crash_notifier.hpp"
 #include "host/features/diagnostics/blocking_status.hpp"
 #include "host/features/feature_list.hpp"
+#include "host/features/journal_memory/memory_exchange.hpp"
 #include "host/features/lane_parts.hpp"
 #include "host/features/memory/memory_shedder.hpp"
 #include "host/features/rehearsal/rehearsals.hpp"
@@ -61,6 +63,7 @@
 #include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/storage/journal.hpp"
+#include "host/storage/journal_memory.hpp"
 #include "host/storage/journal_revisions.hpp"
 #include "host/storage/lane_stores.hpp"
 #include "host/storage/shard_logs.hpp"
@@ -157,7 +160,9 @@ class Host {
   std::unique_ptr<kafka::CredentialWatch> credentials_;  // null without TLS and secret files
   std::unique_ptr<tracing::Exporter> traces_;            // null if tracing is off
   std::optional<process::DataDirectory> data_;
-  std::unique_ptr<control::ShardLogs> logs_;  // null without a journal
+  std::optional<control::JournalMemory> memory_;  // this and the next two are empty without a journal
+  std::optional<control::MemoryExchange> memory_exchange_;
+  std::unique_ptr<control::ShardLogs> logs_;
   std::optional<control::CrashMonitor> crashes_;
   std::optional<deployment::DiskStore> deployments_;
   std::optional<application::DiskRevisions> saved_revisions_;
@@ -218,9 +223,11 @@ Result<void> Host::start() {
                                                       process::crashed_modules_file(config_)}));
   deployments_.emplace(std::move(deployments));
   lanes::report_crashed_modules(process::crashed_modules_file(config_));
-  registry_.emplace(modules::Registry::Options{.copies_dir = process::module_copies_directory(config_),
-                                               .log = log_of_module,
-                                               .host_version = process::version});
+  registry_.emplace(modules::Registry::Options{
+      .copies_dir = process::module_copies_directory(config_),
+      .log = log_of_module,
+      .host_version = process::version,
+      .cache_dir = std::filesystem::absolute(process::module_cache_directory(config_))});
   writers_.emplace(registry_->formats(), [this] { control_.put([] {}); });
   SHOAL_TRY(journal, control::open_journal(config_, control::JournalUser::host));
   journal_ = std::move(journal);
@@ -264,7 +271,8 @@ control::ReplicaMonitor::Options Host::replica_options() {
 Result<void> Host::make_lanes() {
   dead_letters_.emplace(config_.node.lanes);
   if (needs_journal(config_)) {
-    SHOAL_TRY(logs, journal_->open_shard_logs(host_number_, budget_));
+    memory_exchange_.emplace(memory_.emplace(config_.node.data_dir, config_.cluster.name).logs());
+    SHOAL_TRY(logs, journal_->open_shard_logs(host_number_, budget_, *memory_));
     logs_ = std::move(logs);
   }
   if (needs_journal(config_) && config_.journal.state_store == "rocksdb") {
@@ -274,6 +282,7 @@ Result<void> Host::make_lanes() {
     if (config_.cluster.is_on()) stores_->sweep_every(control::store_sweep_interval);
   }
   const auto hosts = sharding_ ? std::make_shared<lanes::Hosts>(host_number_) : nullptr;
+  SHOAL_TRY(secrets, application::read_keys(config_.node.module_key_file));
   std::vector<std::unique_ptr<lanes::Lane>> made;
   for (std::uint32_t index = 0; index < config_.node.lanes; ++index) {
     lanes::Lane::Options options;
@@ -291,6 +300,7 @@ Result<void> Host::make_lanes() {
     // A tell waits for its sender's commit, and its acknowledgement for its receiver's.
     options.tell_times.resend_after_ns += 2 * lanes::ns_per_ms * config_.node.latency_ms;
     options.on_issue = [this](lanes::PartitionEvent issue) { sources_->report_issue(std::move(issue)); };
+    if (!secrets.empty()) options.letter_secret = secrets.front();
     options.dead_letters = &*dead_letters_;
     if (traces_) options.spans = &traces_->queue_of(options.index);
     options.crashes = &crashes_->board();
@@ -299,10 +309,12 @@ Result<void> Host::make_lanes() {
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
     options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
+    options.turn_limit.bytes_max = std::size_t{config_.journal.turn_mib_max} * 1024 * 1024;
     options.held_bytes_max = std::min(options.held_bytes_max, budget_.held_bytes());
     options.store_backlog_bytes_max =
         std::min(options.store_backlog_bytes_max, budget_.unwritten_bytes() / 2);
     options.recovered_backlog_bytes_max = budget_.unwritten_bytes() - options.store_backlog_bytes_max;
+    options.input_horizon_ms = 0;
     options.hosts = hosts;
     if (sharding_)
       options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };
@@ -428,6 +440,10 @@ void Host::make_loading() {
   options.own_file = &own_file_;
   options.saved_revisions = &*saved_revisions_;
   options.revisions = revisions_.get();
+  if (memory_) {
+    options.admit_revision = std::bind_front(&control::JournalMemory::admit_revision, &*memory_);
+    options.stored_version = std::bind_front(&control::JournalMemory::noted_version, &*memory_);
+  }
   options.follow = [this](config::Config next) { return follow(std::move(next)); };
   options.check_host = std::bind_front(&Host::check_application, this);
   options.types = {&current_, lanes_.get(), &types_, sources_.get(), view_of_sharding()};
@@ -468,6 +484,7 @@ void Host::make_features() {
                                       .store = stores_ ? &stores_->store() : nullptr,
                                       .sharding = sharding_.get(),
                                       .use_strategy = use_strategy});
+  parts_->health.add_warnings(std::bind_front(&control::Outputs::add_warnings, outputs_.get()));
   add_features(*parts_, {.application = *requests_,
                          .watchdog = *watchdog_,
                          .journal = {logs_.get(), stores_.get()},
@@ -507,7 +524,8 @@ Result<application::HostFacts> Host::facts() const {
     facts.has_joined = may_use_journal;
   }
   facts.has_application = loading_->controller().is_running();
-  facts.knows_crashes = !sharding_ || crashes_->has_tried_all();
+  facts.knows_crashes =
+      !sharding_ || (crashes_->has_tried_all() && (!memory_ || memory_exchange_->has_tried_all()));
   facts.is_loading_modules = loading_->is_loading();
   facts.has_tried_types = loading_->has_tried_types();
   facts.is_up = !sharding_ || (cluster_ && cluster_->view()->is_up());
@@ -562,6 +580,7 @@ Result<void> Host::make_cluster() {
   parts_->shards.attach(*cluster_, *other_members_);
   parts_->features.join(*other_members_);
   peers_->attach(*other_members_);
+  if (memory_exchange_) memory_exchange_->attach(*other_members_);
   crash_notifier_.emplace(*other_members_);
   return start_sharding();
 }
@@ -658,6 +677,7 @@ void Host::poll_parts() {
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   crashes_->poll(*loading_, steady_clock::now());
+  if (memory_exchange_) memory_exchange_->poll(steady_clock::now());
   rehearsals_->poll();
   parts_->features.poll(steady_clock::now());
   parts_->health.poll(steady_clock::now());
@@ -892,6 +912,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   guard_->enter("the monitor of the journal topics");
   if (logs_) logs_->stop();
   end("a lane", lanes_);
+  end("the writer of the file journal-memory", memory_);
   end("the state store", stores_);
   end("the exporter of spans", traces_);
   guard_->enter("a loaded module");

@@ -4,7 +4,7 @@ shoal_library(shoal_journal
           crc32c.cpp file/data_file.cpp entity_records.cpp file/file_log.cpp file/file_lane_log.cpp
           file/volume_index.cpp file/identity.cpp ids.cpp file/journal_reader.cpp
           kafka/kafka_admin_rules.cpp kafka/kafka_catalog.cpp kafka/kafka_chain.cpp kafka/kafka_log.cpp
-          kafka/kafka_message.cpp kafka/commit_windows.cpp
+          kafka/kafka_message.cpp kafka/commit_windows.cpp fragments.cpp log_memory.cpp file/note_files.cpp
           kafka/kafka_shard.cpp file/log_read.cpp file/log_scan.cpp file/log_thread.cpp
           file/posix_storage.cpp file/read_plan.cpp record_codec.cpp record_sums.cpp file/sector.cpp
           store/store_codec.cpp store_mark.cpp store/store_queue.cpp store/store_sweeper.cpp

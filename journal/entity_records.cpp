@@ -43,12 +43,15 @@ bool concerns_entity(const Record& record, std::string_view entity) {
 
 // A record that does not contain the entity id's bytes is skipped without decoding.
 void EntityRecords::record(LogShard, std::string_view bytes) {
-  if (failed_ || found_.next || bytes.find(wanted_.entity) == std::string_view::npos) return;
-  const auto record = decoder_.decode(bytes);
-  if (!record) {
-    failed_ = record.error();
-    return;
-  }
+  if (failed_ || found_.next) return;
+  const std::optional<RecordHeader> header = header_of(bytes);
+  const bool is_fragment = header && header->kind == RecordKind::fragment;
+  if (!is_fragment && bytes.find(wanted_.entity) == std::string_view::npos) return;
+  Result<const Record*> record = decoder_.decode(bytes);
+  if (record) record = joiner_.add(*record.value());
+  if (!record) failed_ = record.error();
+  if (!record || record.value() == nullptr) return;
+  bytes = joiner_.bytes_or(bytes);
   const Sequence sequence = record.value()->header.sequence;
   if (sequence < wanted_.from || !concerns_entity(*record.value(), wanted_.entity)) return;
   const bool is_full =

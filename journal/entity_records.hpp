@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "journal/record_codec.hpp"
+#include "journal/fragments.hpp"
 #include "journal/record_sink.hpp"
 #include "shoal/base/result.hpp"
 
@@ -41,6 +41,7 @@ class EntityRecords final : public RecordSink {
  private:
   Wanted wanted_;
   RecordDecoder decoder_;
+  RecordJoiner joiner_;
   std::size_t bytes_ = 0;
   Found found_;
   std::optional<Error> failed_;

@@ -36,6 +36,7 @@ enum class RecordKind : std::uint8_t {
   producer = 12,         // the transactional producer that may send the shard's emits
   change_times = 13,     // when entities last changed; part of a checkpoint
   watermarks = 14,       // the shard's progress in event time
+  fragment = 15,         // a piece of a larger record; since cluster version 2
 };
 
 struct Event {
@@ -51,6 +52,8 @@ inline constexpr std::int64_t seek_offset = -2;
 // A SourcePosition with this offset identifies no record. Its `timestamp_ms` is the partition's watermark at
 // the offset `finished_below`.
 inline constexpr std::int64_t watermark_offset = -3;
+// Likewise, but `timestamp_ms` is the newest Kafka timestamp so far; since cluster version 2.
+inline constexpr std::int64_t timestamp_offset = -4;
 
 // Identifies the Kafka record that a turn consumed.
 struct SourcePosition {
@@ -255,10 +258,16 @@ struct ChangeTimes {
   std::span<const ChangeTime> entities;
 };
 
+// See fragments.hpp.
+struct Fragment {
+  std::uint64_t offset = 0;  // of `bytes` in the encoding of the whole record
+  std::string_view bytes;
+};
+
 // The order of the alternatives is that of RecordKind.
 using RecordBody =
     std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd, Renew, Closed,
-                 EntitiesStarted, EntitiesStopped, Crashes, Producer, ChangeTimes, Watermarks>;
+                 EntitiesStarted, EntitiesStopped, Crashes, Producer, ChangeTimes, Watermarks, Fragment>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

@@ -224,6 +224,11 @@ class BodyWriter {
       put_signed(sink_, time_ms);
   }
 
+  void put(const Fragment& fragment) {
+    sink_.put(fragment.offset);
+    put_text(sink_, fragment.bytes);
+  }
+
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
 
@@ -558,6 +563,9 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
     case RecordKind::watermarks:
       body =
           Watermarks{reader.number(), reader.signed_number(), reader.signed_number(), reader.signed_number()};
+      break;
+    case RecordKind::fragment:
+      body = Fragment{reader.number(), reader.text()};
       break;
   }
   return is_done(reader);

@@ -45,6 +45,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "records_stashed",
      .next_step = "send the message that the entity is waiting for, make it unstash after a timeout, or skip "
                   "its stash"},
+    {.code = "tells_stashed",
+     .message = "type {type}: reliable tells on this host are stashed, and hold up their senders",
+     .next_step = "send the message that the entity is waiting for, make it unstash after a timeout, or skip "
+                  "its stash"},
     {.code = "crash_tracing",
      .next_step = "wait: tracing ends by itself, and identifies the input if it crashes a host again"},
     {.code = "join_waiting",
@@ -87,6 +91,19 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "fix the producer or the module, and then run 'shoal dead-letters replay'; this warning "
                   "ends a minute after the last failure",
      .command = "shoal dead-letters"},
+    {.code = "dead_letters_full",
+     .cause =
+         "their logs hold the maximum of dead letters without a topic, so input that could add more waits",
+     .next_step = "replay or discard the dead letters; then set types.{type}.dead_letter_topic, or "
+                  "types.{type}.dead_letter_overflow = \"drop\"",
+     .command = "shoal dead-letters list --type {type}"},
+    {.code = "dead_letters_expiring",
+     .next_step = "replay or discard them, or raise the topic's retention.ms",
+     .command = "shoal dead-letters list"},
+    {.code = "expiry_delayed",
+     .message = "entities do not expire, because waiting input may still change them",
+     .next_step = "let the backlog run: resume paused sources, and solve the other issues",
+     .command = "shoal status"},
     {.code = "breaker_open",
      .next_step = "load a module that handles the input; or, to turn it into dead letters, run "
                   "'shoal type resume {type} --keep-rejecting'",
@@ -217,6 +234,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "emits_rejected",
      .message = "type {type}: Kafka rejects outputs of this host",
      .next_step = "repair the topic, and they are sent; if it can never accept them, skip them"},
+    {.code = "outputs_hidden"},
+    {.code = "outputs_lost",
+     .next_step = "read that transaction's records with --isolation-level read_uncommitted, and produce them "
+                  "again; upgrade brokers that have KAFKA-20734"},
     {.code = "record_misplaced",
      .message = "type {type}: a partition on this host has stopped before a misplaced record",
      .next_step = "apply the change that the issue source_blocked names; if it is a stray record, skip it"},

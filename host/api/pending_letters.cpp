@@ -92,6 +92,8 @@ void describe(Fields& fields, LetterBodies& page) {
 void describe(Fields& fields, LetterBatch& batch) {
   fields.add("note", batch.note, "A text for the audit log, such as the filters.").optional();
   fields.add("letters", batch.letters, "For each dead letter, the places of its copies, joined by spaces.");
+  fields.add("allow_unsigned", batch.allows_unsigned, "Also replay those with the obstacle `unsigned`.")
+      .optional();
 }
 
 void describe(Fields& fields, SettledCounts& counts) {

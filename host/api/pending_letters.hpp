@@ -103,6 +103,7 @@ void describe(Fields& fields, LetterBodies& page);
 struct LetterBatch {
   std::string note{};
   std::vector<std::string> letters{};
+  std::optional<bool> allows_unsigned{};
 };
 
 void describe(Fields& fields, LetterBatch& batch);

@@ -61,7 +61,7 @@ void describe(Fields& fields, SourceOnHost& host) {
   fields.add("reset_shards", host.reset_shards, "Those of them that are open on this host.");
   fields.add("pipeline_sources", host.pipeline_sources,
              "For a seek of a timed type: the sources that can only be reset together. Otherwise empty.");
-  fields.add("warning", host.warning, "A risk of the seek, such as a restart that would undo it, or null.")
+  fields.add("warning", host.warning, "A risk of the seek, such as a new host that would miss it, or null.")
       .null_if_empty();
 }
 

@@ -271,8 +271,10 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
   }
   if (!drafted) return std::exchange(pending.done, {})(drafted.error());
   pending.revision = std::move(drafted.value().revision);
-  if (const Result<void> fits = fit_to_version(pending.revision, options_.keeper->build(), statuses); !fits)
-    return std::exchange(pending.done, {})(fits.error());
+  const Keeper& keeper = *options_.keeper;
+  const Result<void> fits =
+      fit_to_version(pending.revision, keeper.build(), statuses, keeper.first_version());
+  if (!fits) return std::exchange(pending.done, {})(fits.error());
   pending.outcome.plan = {newest, pending.revision.number, false, std::move(drafted.value().changes)};
   warn_of_ended_trials(*options_.deployer, pending.revision, pending.outcome);
   const bool is_checked = change.care == Change::Care::full;

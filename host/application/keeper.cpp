@@ -165,6 +165,10 @@ void Keeper::take_stored(Result<History> stored) {
               "{}: delete that log, and the coordinator writes it again",
               stored.value().back().number, head_.number));
   }
+  if (!has_synced_ && options_.admit_revision) {
+    if (const Result<void> admitted = options_.admit_revision(stored.value().back().number); !admitted)
+      return end_refresh(admitted);
+  }
   adopt(std::move(stored).value());
   end_refresh(success());
 }
@@ -302,6 +306,8 @@ void Keeper::adopt(History history) {
   if (head == head_) return;
   history_ = std::move(history);
   head_ = head;
+  // Only a coordinator that starts refuses a store, since a member follows its cluster.
+  if (options_.admit_revision) static_cast<void>(options_.admit_revision(head.number));
   save();
 }
 

@@ -25,6 +25,11 @@ class Keeper {
     History saved;                                     // what `save` has last written
     std::function<Result<void>(const History&)> save;  // writes to this host's disk
     std::function<void(const std::string&)> warn;
+    // Is told each revision that the store is known to have had, and fails with bad_config if it has had a
+    // later one. May be empty.
+    std::function<Result<void>(std::uint64_t revision)> admit_revision{};
+    // Returns the version that the store's records have although it has no revision. May be empty.
+    std::function<std::optional<cluster::Version>()> stored_version{};
     cluster::Build build = cluster::this_build();
     // Receives the active cluster version of each committed history that this host sees.
     std::function<void(cluster::Version)> activate = cluster::activate;
@@ -49,6 +54,10 @@ class Keeper {
   // Why the history cannot be written to this host's disk; empty if it can.
   const std::string& unsaved() const { return unsaved_; }
   const cluster::Build& build() const { return options_.build; }
+  // The cluster version that the first revision must have, if the journal determines it.
+  std::optional<cluster::Version> first_version() const {
+    return options_.stored_version ? options_.stored_version() : std::nullopt;
+  }
   // Set if this build does not support the cluster's version. The host must then exit.
   const std::optional<Error>& refusal() const { return refusal_; }
   // Whether the journal's version is known not to exclude this build. Until then, the host must neither join

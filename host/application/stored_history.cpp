@@ -76,12 +76,14 @@ std::string digest_of(const History& history) {
 }
 
 void HistoryReader::end(const Blob& blob) {
+  is_replayed_ = is_replayed_ || (first_ && blob.first <= *first_);
   last_ = std::exchange(filling_, {});
   first_ = blob.first;
 }
 
 Result<StoredHistory> HistoryReader::result() const {
   SHOAL_TRYV(status());
+  if (is_replayed_) return error(ErrorCode::refused, "older revisions have been appended to it again");
   if (!first_ && is_truncated()) return error(ErrorCode::refused, "its revisions have been deleted");
   if (!first_) return StoredHistory{};
   Result<StoredHistory> stored = cluster::Codec::decode<StoredHistory>("list of revisions", last_, fields);

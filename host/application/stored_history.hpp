@@ -51,6 +51,7 @@ class HistoryReader final : public BlobReader {
   std::string filling_;
   std::string last_;
   std::optional<journal::Sequence> first_;  // of `last_`
+  bool is_replayed_ = false;  // a copy of an older blob has that blob's place, and so a valid signature
 };
 
 }  // namespace shoal::application

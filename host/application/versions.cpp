@@ -75,13 +75,14 @@ Result<Draft> draft_raise(const History& history, const Change& change,
   return Draft{std::move(next), {}};
 }
 
-Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses) {
+Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses,
+                            std::optional<cluster::Version> first) {
   if (next.number == 1) {
     cluster::Version common = build.version_max;
     for (const StatusOf& one : statuses) {
       if (one.status) common = std::clamp(one.status->build.version_max, build.version_min, common);
     }
-    next.cluster_version = next.required_version = common;
+    next.cluster_version = next.required_version = first.value_or(common);
   }
   constexpr std::array tables{"modules.", "types.", "sources.", "sinks."};
   for (const config::Document::Element& element : next.document.elements) {

@@ -3,6 +3,7 @@
 // I/O.
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "host/application/calls.hpp"
@@ -17,8 +18,9 @@ Result<Draft> draft_raise(const History& history, const Change& change,
                           const std::vector<deployment::Member>& members, const Statuses& statuses,
                           std::int64_t unix_ms);
 
-// Gives a cluster's first revision the highest version that this build and the known members support. Fails
-// with `refused` if the revision has a key that its version lacks.
-Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses);
+// Gives a cluster's first revision the highest version that this build and the known members support, unless
+// `first` is set. Fails with `refused` if the revision has a key that its version lacks.
+Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses,
+                            std::optional<cluster::Version> first);
 
 }  // namespace shoal::application

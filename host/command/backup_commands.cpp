@@ -1,4 +1,4 @@
-// `shoal journal export`, `import` and `delete`, which work on either kind of log.
+// `shoal journal export`, `import`, `delete` and `accept`, which work on either kind of log.
 
 #include <fmt/format.h>
 
@@ -22,6 +22,7 @@
 #include "host/process/memory_limit.hpp"
 #include "host/storage/journal.hpp"
 #include "journal/application_type.hpp"
+#include "journal/notes.hpp"
 
 namespace shoal::command {
 namespace {
@@ -170,28 +171,34 @@ void add_import(const Command& command) {
   });
 }
 
-struct DeleteArguments {
+struct LogArguments {
   std::string log;
   bool is_confirmed = false;
 };
 
-Exit run_delete(const config::Config& config, const DeleteArguments& arguments) {
+Result<journal::Writer> writer_of(const journal::LogWriters& logs, const std::string& log) {
+  if (const auto found = logs.find(log); found != logs.end()) return found->second;
+  std::string names;
+  for (const auto& [name, writer] : logs) {
+    if (name != journal::application_type) names += (names.empty() ? "" : ", ") + name;
+  }
+  return error(ErrorCode::not_found, "the journal has no log {}; it has {}", log,
+               names.empty() ? "none" : names);
+}
+
+Exit run_delete(const config::Config& config, const LogArguments& arguments) {
   SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
   SHOAL_TRY(logs, journal->logs());
-  if (const auto revisions = journal->application_logs(); revisions && revisions.value())
-    SHOAL_TRYV(backup::check_cluster_version(*revisions.value()));
-  const auto found = logs.find(arguments.log);
-  if (found == logs.end()) {
-    std::string names;
-    for (const auto& [name, writer] : logs) {
-      if (name != journal::application_type) names += (names.empty() ? "" : ", ") + name;
-    }
-    return error(ErrorCode::not_found, "the journal has no log {}; it has {}", arguments.log,
-                 names.empty() ? "none" : names);
-  }
-  const journal::Writer& writer = found->second;
-  if (arguments.is_confirmed)
+  const auto revisions = journal->application_logs();
+  SHOAL_TRY(version, revisions && revisions.value() ? backup::check_cluster_version(*revisions.value())
+                                                    : Result<cluster::Version>(0U));
+  SHOAL_TRY(writer, writer_of(logs, arguments.log));
+  if (arguments.is_confirmed) {
     SHOAL_TRYV(journal->delete_log(arguments.log, {config, control::memory_limit(config.node)}));
+    SHOAL_TRYV(control::accept_loss(*journal, config.cluster, arguments.log));
+    if (arguments.log == journal::application_type)
+      SHOAL_TRYV(journal->write_note(journal::version_note, version));
+  }
   const std::string contents =
       arguments.log == journal::application_type
           ? "revisions and uploaded modules of the application"
@@ -207,7 +214,7 @@ Exit run_delete(const config::Config& config, const DeleteArguments& arguments) 
 }
 
 void add_delete(const Command& command) {
-  auto& arguments = command.state<DeleteArguments>();
+  auto& arguments = command.state<LogArguments>();
   command.option("type", arguments.log, "The type; for a renamed type, the name in its renamed_from")
       .required()
       .not_empty();
@@ -221,12 +228,40 @@ void add_delete(const Command& command) {
   });
 }
 
+Exit run_accept(const config::Config& config, const LogArguments& arguments) {
+  SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
+  if (!arguments.log.empty()) {
+    SHOAL_TRY(logs, journal->logs());
+    SHOAL_TRYV(writer_of(logs, arguments.log));
+  }
+  if (arguments.is_confirmed) SHOAL_TRYV(control::accept_loss(*journal, config.cluster, arguments.log));
+  std::cout << fmt::format("{} {} as it is now: acknowledged writes that it lacks are lost\n{}\n",
+                           arguments.is_confirmed ? "accepted" : "would accept",
+                           arguments.log.empty() ? "the journal" : "the log " + arguments.log,
+                           arguments.is_confirmed ? "restart the hosts" : "nothing was changed: add --yes");
+  return process::exit_ok;
+}
+
+void add_accept(const Command& command) {
+  auto& arguments = command.state<LogArguments>();
+  command.option("type", arguments.log, "The log that the host's message names (default: all)");
+  const ConfigSource& source = add_config(command);
+  command.flag("--yes", arguments.is_confirmed, "Do it; otherwise only show what would happen");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_for_backup(source, command.process()));
+    Exit outcome = run_accept(loaded.config, arguments);
+    process::await_log();
+    return outcome;
+  });
+}
+
 }  // namespace
 
 void add_backup_commands(const Command& journal) {
   add_export(journal.add("export", "Write a consistent backup of the journal, also while the cluster runs"));
   add_import(journal.add("import", "Fill an empty journal of either kind from an export"));
   add_delete(journal.add("delete", "Discard a type's log; no host may be using the journal"));
+  add_accept(journal.add("accept", "Let the hosts use a journal that lacks data which they remember"));
 }
 
 }  // namespace shoal::command

@@ -163,10 +163,10 @@ void add_letter_show(const Command& command) {
 }
 
 Result<void> settle_in_batches(LongTask& task, const SettleEndpoint& endpoint, const LetterFilter& filter,
-                               const LetterIndex& index, management::SettledTotals& totals) {
+                               const LetterIndex& index, management::LetterBatch batch,
+                               management::SettledTotals& totals) {
   const auto letters = index.in_order();
   const std::string filters = management::write_json(management::value_of(management::LetterScan{filter}));
-  management::LetterBatch batch;
   for (auto next = letters.begin(); totals.remaining > 0;) {
     std::size_t bytes = 0;
     for (const std::string& places : batch.letters) bytes += places.size();
@@ -196,6 +196,11 @@ void add_letter_settling(const Command& command, const SettleEndpoint& endpoint,
   const LetterFilter& filter = add_letter_filter(command);
   auto& is_confirmed = command.state<bool>();
   command.flag("--yes", is_confirmed, "Do it; by default, the matching dead letters are only listed");
+  auto& allows_unsigned = command.state<bool>();
+  if (&endpoint == &endpoints::replay_letters) {
+    command.flag("--allow-unsigned", allows_unsigned,
+                 "Also replay those marked `unsigned`, which any producer may have written");
+  }
   const Client& client = add_client(command, letter_request_timeout);
   command.action([&, verb]() -> Exit {
     LongTask task(client, client.timeout);
@@ -209,7 +214,9 @@ void add_letter_settling(const Command& command, const SettleEndpoint& endpoint,
     }
     task.set_resume_advice("run this command again to continue");
     management::SettledTotals totals{{}, index.size()};
-    const Result<void> settled = settle_in_batches(task, endpoint, filter, index, totals);
+    management::LetterBatch batch;
+    if (allows_unsigned) batch.allows_unsigned = true;
+    const Result<void> settled = settle_in_batches(task, endpoint, filter, index, batch, totals);
     print_letter_document(client, totals, settled_text(totals) + "\n");
     if (!settled) return settled.error();
     if (totals.skipped + totals.failed_again == 0) return process::exit_ok;

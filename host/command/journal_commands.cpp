@@ -1,6 +1,7 @@
 #include <cstdint>
 #include <functional>
 #include <iostream>
+#include <set>
 #include <utility>
 
 #include "host/command/command_line.hpp"
@@ -9,9 +10,12 @@
 #include "host/command/output/report.hpp"
 #include "host/features/inspection/journal_text.hpp"
 #include "host/process/exit_code.hpp"
+#include "host/storage/journal_memory.hpp"
 #include "journal/file/compaction.hpp"
+#include "journal/file/identity.hpp"
+#include "journal/file/note_files.hpp"
+#include "journal/fragments.hpp"
 #include "journal/hex.hpp"
-#include "journal/record_codec.hpp"
 
 namespace shoal::command {
 namespace {
@@ -26,6 +30,7 @@ struct JournalOptions {
   std::optional<std::uint32_t> shard;
   std::uint64_t from = 0;  // a sequence number
   bool dry_run = false;
+  std::filesystem::path data_directory;  // empty: the one that contains the journal
 };
 
 void print(const Json& object) { std::cout << control::line_of(object) << '\n'; }
@@ -44,10 +49,11 @@ class EachRecord final : public journal::RecordSink {
   void record(journal::LogShard, std::string_view bytes) override {
     if (!result_) return;
     auto decoded = decoder_.decode(bytes);
-    if (decoded) {
-      function_(*decoded.value());
-    } else {
+    if (decoded) decoded = joiner_.add(*decoded.value());
+    if (!decoded) {
       result_ = std::move(decoded).error();
+    } else if (decoded.value() != nullptr) {
+      function_(*decoded.value());
     }
   }
 
@@ -61,6 +67,7 @@ class EachRecord final : public journal::RecordSink {
  private:
   std::function<void(const journal::Record&)> function_;
   journal::RecordDecoder decoder_;
+  journal::RecordJoiner joiner_;
   Result<void> result_ = success();
 };
 
@@ -73,9 +80,8 @@ Result<void> read_shard(JournalReader& reader, const ShardName& name, std::uint6
 }
 
 // Calls `function` for each selected shard. A corrupt shard is reported, and the others are still processed.
-int for_each_shard(const JournalOptions& request, JournalReader& reader,
+int for_each_shard(const JournalOptions& request, const Result<std::vector<ShardName>>& shards,
                    const std::function<Result<void>(const ShardName&)>& function) {
-  const auto shards = reader.shards();
   if (!shards) return fail(shards.error());
   int code = process::exit_ok;
   for (const ShardName& name : shards.value()) {
@@ -90,7 +96,7 @@ int for_each_shard(const JournalOptions& request, JournalReader& reader,
 
 Exit list_journal(const JournalOptions& request, const OpenJournal& opened) {
   JournalReader& reader = *opened.reader;
-  return for_each_shard(request, reader, [&](const ShardName& name) -> Result<void> {
+  return for_each_shard(request, reader.shards(), [&](const ShardName& name) -> Result<void> {
     SHOAL_TRY(found, reader.find(name));
     print(json_of(name, found));
     return success();
@@ -120,20 +126,66 @@ Exit stat_journal(const JournalOptions&, const OpenJournal& opened) {
 
 Exit dump_journal(const JournalOptions& request, const OpenJournal& opened) {
   JournalReader& reader = *opened.reader;
-  return for_each_shard(request, reader, [&](const ShardName& name) {
+  return for_each_shard(request, reader.shards(), [&](const ShardName& name) {
     return read_shard(reader, name, request.from,
                       [&](const journal::Record& record) { print(control::json_of(name.type, record)); });
   });
 }
 
+// Returns the journal's shards, and those that the host remembers.
+Result<std::vector<ShardName>> expected_shards(JournalReader& reader, const journal::LogMemory& memory) {
+  SHOAL_TRY(shards, reader.shards());
+  std::set<std::pair<std::string, ShardId>> found;
+  for (const ShardName& name : shards) found.emplace(name.type, name.shard);
+  for (const auto& known : memory.shards()) {
+    if (!journal::is_internal_type(known.log) && !found.contains({known.log, known.shard}))
+      shards.push_back({known.log, known.shard});
+  }
+  return shards;
+}
+
+Result<void> check_extent(const OpenJournal& opened, const journal::LogMemory& memory,
+                          const ShardName& name) {
+  if (journal::is_internal_type(name.type)) return success();
+  SHOAL_TRY(id, journal::read_log_id(*opened.storage, name.type));
+  SHOAL_TRY(found, opened.reader->find(name));
+  const journal::Sequence last(found.chain.empty() ? 0 : found.chain.back().end_sequence->value - 1);
+  return memory.check(name.type, name.shard, id, last);
+}
+
+// A data directory that the user has not named may belong to a host of another journal.
+Result<void> read_memory(const JournalOptions& request, const OpenJournal& opened,
+                         journal::LogMemory& memory) {
+  std::filesystem::path data_directory = request.data_directory;
+  if (data_directory.empty()) {
+    data_directory = request.directory / "..";
+    journal::LogMemory beside;
+    const auto known = control::read_journal_memory(data_directory, beside);
+    std::error_code failure;
+    if (!known || !std::filesystem::equivalent(known.value().place, request.directory, failure))
+      return success();
+  }
+  SHOAL_TRY(known, control::read_journal_memory(data_directory, memory));
+  if (known.place.empty())
+    return error(ErrorCode::not_found, "{} remembers no journal: name a host's node.data_dir",
+                 data_directory.string());
+  SHOAL_TRY(notes, journal::read_notes(*opened.storage));
+  control::apply_notes(notes, known.cluster, memory);
+  return success();
+}
+
+// The memory is read before the logs, since a host may be running.
 Exit verify_journal(const JournalOptions& request, const OpenJournal& opened) {
   JournalReader& reader = *opened.reader;
+  journal::LogMemory memory;
+  SHOAL_TRYV(read_memory(request, opened, memory));
   std::uint64_t shards = 0;
   std::uint64_t damaged = 0;
   std::uint64_t records = 0;
-  const int code = for_each_shard(request, reader, [&](const ShardName& name) {
+  const int code = for_each_shard(request, expected_shards(reader, memory), [&](const ShardName& name) {
     ++shards;
     auto read = read_shard(reader, name, 0, [&](const journal::Record&) { ++records; });
+    if (read) read = check_extent(opened, memory, name);
     if (!read) ++damaged;
     return read;
   });
@@ -142,6 +194,11 @@ Exit verify_journal(const JournalOptions& request, const OpenJournal& opened) {
 }
 
 Exit compact_journal(const JournalOptions& request, const OpenJournal& opened) {
+  journal::LogMemory memory;
+  SHOAL_TRYV(read_memory(request, opened, memory));
+  SHOAL_TRY(has_all, journal::ClaimFiles(*opened.storage, opened.reader->journal()).has_claims_of(memory));
+  if (!has_all)
+    return error(ErrorCode::refused, "a claim is missing, so nothing is deleted: see 'shoal journal verify'");
   const auto planned = journal::Compaction::plan(*opened.storage);
   if (!planned) return fail(planned.error());
   journal::Compaction& compaction = *planned.value();
@@ -201,7 +258,11 @@ void add_journal_commands(const Command& root) {
   JournalOptions& dumped = add_shard_filter(dump, add_journal_action(dump, dump_journal));
   dump.number("--from", dumped.from, {}, "The first sequence number to print").form("SEQUENCE");
   const Command verify = group.add("verify", "Read what recovery would read; exit code 1 if it is corrupt");
-  add_shard_filter(verify, add_journal_action(verify, verify_journal));
+  JournalOptions& verified = add_shard_filter(verify, add_journal_action(verify, verify_journal));
+  verify
+      .option("--data-dir", verified.data_directory,
+              "A host's node.data_dir, which remembers how far each log went (default: the parent)")
+      .form("PATH");
   const Command compact =
       group.add("compact", "Delete what no shard needs; no host may be using the directory");
   compact.flag("--dry-run", add_journal_action(compact, compact_journal).dry_run,

@@ -101,10 +101,11 @@ struct Journal {
   // auto, on, gateway (the cluster has a journal that this host does not access) or off. A running host has
   // resolved `auto`.
   std::string mode = "auto";
-  std::string log = "file";                     // file or kafka
-  std::filesystem::path directory;              // if empty, `journal` in node.data_dir is used
-  std::uint32_t lease_ms = 500;                 // how long a durable shard may reply without writing
-  std::uint32_t checkpoint_mib = 4;             // how much a shard's log grows between two checkpoints
+  std::string log = "file";          // file or kafka
+  std::filesystem::path directory;   // if empty, `journal` in node.data_dir is used
+  std::uint32_t lease_ms = 500;      // how long a durable shard may reply without writing
+  std::uint32_t checkpoint_mib = 4;  // how much a shard's log grows between two checkpoints
+  std::uint32_t turn_mib_max = 16;
   std::string state_store = "rocksdb";          // rocksdb or memory
   std::filesystem::path state_store_directory;  // if empty, `state-store` in node.data_dir is used
   std::uint32_t state_store_cache_mib = 64;
@@ -232,6 +233,7 @@ struct EntityType {
   std::uint32_t request_window_ms = 60'000;
   std::uint32_t request_window_mib = 256;
   std::optional<std::string> dead_letter_topic;  // nullopt selects the default topic, and "" no topic
+  std::string dead_letter_overflow = "hold";     // or drop
   std::uint32_t blocking_threads = 16;           // the pool size, if the type is a blocking type
   std::uint32_t blocking_warning_ms = 60'000;    // 0 disables the warning
   ModuleTable config;

@@ -195,6 +195,7 @@ constexpr std::array<std::string_view, 11> partitioners = {
     "crc32-int", "fnv1a-int", "murmur2-long", "crc32-long", "fnv1a-long"};
 constexpr std::array<std::string_view, 2> id_origins = {"key", "message"};
 constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "accept"};
+constexpr std::array<std::string_view, 2> overflow_answers = {"hold", "drop"};
 constexpr std::array<std::string_view, 2> source_orders = {"timestamp", "arrival"};
 
 constexpr std::array<std::string_view, 4> journal_modes = {"auto", "on", "gateway", "off"};
@@ -390,7 +391,8 @@ constexpr std::array all_keys = {
         .kind = Kind::path,
         .default_rule = Default::absent,
         .store = to_node<&Node::module_key_file>,
-        .doc = "The file with the secret that authenticates the application and the modules in the journal."},
+        .doc =
+            "The file with the secret that authenticates the application, its modules and the dead letters."},
     tuning(node_integer<&Node::module_load_timeout_ms>(
         "module_load_timeout", "\"30s\"", 1'000, day_ms, "ms",
         "How long the members may take to fetch and initialize a new module version, and to get it ready.")),
@@ -510,6 +512,8 @@ constexpr std::array all_keys = {
                    "How long after its last write a durable shard may reply without writing to its log.")),
     tuning(integer("journal", to_journal<&Journal::checkpoint_mib>, "checkpoint_size", "\"4MiB\"", 1, 1'024,
                    "MiB", "How much log a durable shard writes between two checkpoints.")),
+    tuning(integer("journal", to_journal<&Journal::turn_mib_max>, "turn_size_max", "\"16MiB\"", 1, 32, "MiB",
+                   "The limit for a durable turn's state and effects together, and for a forwarded record.")),
     Key{.section = "journal",
         .name = "state_store",
         .literal = "\"rocksdb\"",
@@ -902,6 +906,12 @@ constexpr std::array all_keys = {
         .problem = topic_or_empty_problem,
         .store = to_type<&EntityType::dead_letter_topic>,
         .doc = "The topic for reliable tells and replies that fail at the type's entities; empty: none."},
+    Key{.section = "types",
+        .name = "dead_letter_overflow",
+        .literal = "\"hold\"",
+        .choices = overflow_answers,
+        .store = to_type<&EntityType::dead_letter_overflow>,
+        .doc = "What happens when a shard's log holds 1,000 dead letters that have no topic."},
     type_integer<&EntityType::blocking_threads>("blocking_threads", "16", 1, 1'024, "threads",
                                                 "The size of a blocking type's thread pool."),
     tuning(type_integer<&EntityType::blocking_warning_ms>(

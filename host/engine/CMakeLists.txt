@@ -5,6 +5,7 @@ find_package(spdlog REQUIRED)
 shoal_library(shoal_envelopes SOURCES messages/envelope.cpp messages/outgoing_messages.cpp)
 
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
+pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 shoal_library(shoal_engine PRECOMPILED lanes
   SOURCES
     context/lane_context.cpp
@@ -120,6 +121,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     remote/leave_flushes.cpp
     remote/members.cpp
     remote/routes.cpp
+    remote/section_pieces.cpp
     remote/wire.cpp
     replicas/change_feed.cpp
     replicas/pull_wire.cpp
@@ -177,6 +179,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     turns/forwarded_record.cpp
     turns/id_format.cpp
     turns/letter.cpp
+    turns/letter_signature.cpp
     turns/message_effects.cpp
     turns/owned_input.cpp
     turns/placement.cpp
@@ -191,7 +194,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     turns/turn_trace.cpp
   LINKS shoal_codec shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_api
         shoal_modules shoal_process spdlog::spdlog Threads::Threads)
-target_link_libraries(shoal_engine PRIVATE PkgConfig::ZSTD)
+target_link_libraries(shoal_engine PRIVATE PkgConfig::SODIUM PkgConfig::ZSTD)
 target_include_directories(shoal_engine SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.
 target_compile_definitions(shoal_engine PRIVATE XXH_INLINE_ALL)

@@ -7,7 +7,7 @@
 #include "host/features/cluster_admin/cluster_admin.hpp"
 #include "host/features/dead_letters/dead_letters.hpp"
 #include "host/features/event_time/event_time.hpp"
-#include "host/features/expiry/input_exchange.hpp"
+#include "host/features/expiry/expiry.hpp"
 #include "host/features/inspection/entity_queries.hpp"
 #include "host/features/memory/memory_health.hpp"
 #include "host/features/repair/repair.hpp"

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include <charconv>
 #include <set>
 #include <utility>
 
@@ -204,6 +205,17 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
   const std::string what = fmt::format("topic {} cannot be created", topic);
   return journal::is_without_answer(code) ? state_->failure(code, what)
                                           : broker_error(code, what, detail, "Create");
+}
+
+Result<std::optional<milliseconds>> TopicClient::retention(const std::string& topic, milliseconds timeout) {
+  auto described = journal::describe_topic(state_->client.get(), topic, Deadline(timeout));
+  if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
+  auto& settings = described.value().all;
+  const std::string& text = settings["retention.ms"];
+  std::int64_t retention_ms = -1;
+  std::from_chars(text.data(), text.data() + text.size(), retention_ms);
+  const bool deletes = retention_ms >= 0 && settings["cleanup.policy"] != "compact";
+  return deletes ? std::optional(milliseconds(retention_ms)) : std::nullopt;
 }
 
 // A handle that finds no group coordinator retries only after a second. If no group has ever committed, the

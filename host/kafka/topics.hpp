@@ -74,6 +74,10 @@ class TopicClient {
                             std::chrono::milliseconds timeout,
                             const std::map<std::string, std::string>& settings = {});
 
+  // Returns the topic's retention.ms, or nullopt if it deletes no records by age.
+  Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic,
+                                                             std::chrono::milliseconds timeout);
+
   // All topics that this client may see, with their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);
 

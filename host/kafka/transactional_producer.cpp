@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdlib>
+#include <map>
 #include <utility>
 
 #include "host/kafka/broker_error.hpp"
@@ -75,6 +76,8 @@ struct TransactionalProducer::State {
   std::string refusal;                // the reason for the first of them
   std::vector<std::uint64_t> unsent;  // the records that have failed for other reasons
   const char* unsent_reason = "";
+  std::map<std::pair<const rd_kafka_topic_t*, std::int32_t>, std::int64_t> written;  // the last offsets
+  std::vector<Commit> committed;
   // Members that depend on the client are declared after it, so that they are destroyed first.
   ClientHandle client;
   std::vector<TopicHandle> topics;  // null until the topic is checked
@@ -89,6 +92,8 @@ struct TransactionalProducer::State {
       state.note_failure(tag, message->err, reason_of(message->err));
     } else if (is_presumed_written(*message)) {
       state.note_failure(tag, RD_KAFKA_RESP_ERR__FAIL, "the broker may not have written it");
+    } else {
+      state.written[{message->rkt, message->partition}] = message->offset;
     }
   }
 
@@ -270,9 +275,18 @@ Result<void> TransactionalProducer::add_offsets(const std::string& group, std::s
 Result<void> TransactionalProducer::commit() {
   SHOAL_TRYV(state_->check("committing a transaction",
                            rd_kafka_commit_transaction(state_->client.get(), state_->deadline.left_ms())));
+  for (const auto& [partition, offset] : std::exchange(state_->written, {})) {
+    if (offset >= 0)
+      state_->committed.push_back(
+          {{rd_kafka_topic_name(partition.first), Partition{partition.second}}, Offset{offset}});
+  }
   if (!state_->has_connection_failed) return success();
   return error(ErrorCode::unreachable,
                "a connection to a broker has failed; check the brokers and the network");
+}
+
+std::vector<TransactionalProducer::Commit> TransactionalProducer::take_committed() {
+  return std::exchange(state_->committed, {});
 }
 
 const std::vector<std::uint64_t>& TransactionalProducer::refused() const { return state_->refused; }

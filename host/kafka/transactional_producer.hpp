@@ -66,6 +66,8 @@ class TransactionalProducer {
   // After an error, the transaction may still have committed. It is also an error if a connection has broken,
   // because a request that is still under way could affect the next transaction (librdkafka#5423).
   Result<void> commit();
+  // Returns the last record in each partition of the transaction that has committed since the last call.
+  std::vector<Commit> take_committed();
 
   // After an error, the tags of the records that Kafka has refused, if that was the cause.
   const std::vector<std::uint64_t>& refused() const;

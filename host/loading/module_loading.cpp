@@ -52,12 +52,12 @@ ModuleLoading::ModuleLoading(Options options)
                 node_.module_load_timeout_ms}),
       deployer_({node_.name, node_.module_trial_ms, &runtime_, &peers_, options_.store, log_info, log_warning,
                  node_.module_load_timeout_ms}),
-      controller_(
-          {node_.name,
-           {&peers_, this, options_.revisions, options_.saved_revisions->history(),
-            std::bind_front(&application::DiskRevisions::save, options_.saved_revisions), log_warning},
-           &deployer_,
-           log_info}) {}
+      controller_({node_.name,
+                   {&peers_, this, options_.revisions, options_.saved_revisions->history(),
+                    std::bind_front(&application::DiskRevisions::save, options_.saved_revisions), log_warning,
+                    options_.admit_revision, options_.stored_version},
+                   &deployer_,
+                   log_info}) {}
 
 // Only a file that a revision names is ever loaded, whatever the coordinator's table says.
 Result<ModuleRuntime::Source> ModuleLoading::source_of(const std::string& module,

@@ -43,6 +43,8 @@ class ModuleLoading final : public deployment::PeerService, private application:
     deployment::Store* store = nullptr;
     application::DiskRevisions* saved_revisions = nullptr;
     application::RevisionStore* revisions = nullptr;  // null without a journal
+    decltype(application::Keeper::Options::admit_revision) admit_revision{};
+    decltype(application::Keeper::Options::stored_version) stored_version{};
     // This function is empty if the host is standalone. The peers must not invoke callbacks after the
     // ModuleLoading is destroyed.
     std::function<deployment::Peers&(deployment::PeerService&)> make_peers = {};

@@ -121,6 +121,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.has_workers = from.has_workers();
   policy.is_flow = from.is_flow;
   policy.is_exactly_once = from.outputs == "exactly_once";
+  policy.drops_letters = from.dead_letter_overflow == "drop";
   policy.is_local = from.local;
   policy.publish = from.publish;
   policy.joins_by_timestamp = from.source_order == "timestamp";

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/detail/printable.hpp"
 
 namespace shoal::modules {
 
@@ -22,13 +23,21 @@ constexpr std::size_t tar_trailer_bytes = 1'024;
 
 using TarFiles = std::map<std::string, Bundle::Extent>;
 
+std::string quoted_path(std::string_view path) {
+  const auto escaped = [](std::string_view bytes) {
+    return fmt::format("\\x{:02x}", static_cast<unsigned char>(bytes.back()));
+  };
+  return '"' + detail::replace_unprintable(path.substr(0, bundle_path_bytes_max), escaped) + '"';
+}
+
 Error bad_entry(std::string_view path, std::string_view problem) {
-  return error(ErrorCode::failed, "the bundle's entry {:?} {}: build the bundle with shoal_add_module()",
-               path.substr(0, bundle_path_bytes_max), problem);
+  return error(ErrorCode::failed, "the bundle's entry {} {}: build the bundle with shoal_add_module()",
+               quoted_path(path), problem);
 }
 
 Error truncated_bundle(std::string_view path) {
-  return error(ErrorCode::failed, "the bundle is truncated or damaged at {:?}: copy it again", path);
+  return error(ErrorCode::failed, "the bundle is truncated or damaged at {}: copy it again",
+               quoted_path(path));
 }
 
 // Returns the entry's path without a leading "./".
@@ -72,7 +81,8 @@ Result<TarFiles> read_tar(std::span<const std::byte> file) {
     const auto size = static_cast<std::size_t>(::archive_entry_size(entry));
     if (size > bundle_bytes_max - total_bytes) {
       return error(ErrorCode::failed,
-                   "with its entry {:?}, the bundle unpacks to more than 1 GiB: leave out large files", path);
+                   "with its entry {}, the bundle unpacks to more than 1 GiB: leave out large files",
+                   quoted_path(path));
     }
     total_bytes += size;
     if (::archive_entry_sparse_count(entry) != 0) return bad_entry(path, "is a sparse file");
@@ -91,7 +101,8 @@ Result<void> add_object(Bundle& bundle, const std::string& path, Bundle::Extent 
     return bad_entry(path, "is none of module.so, lib/NAME, shared/NAME and data/PATH");
   if (is_system_library(name)) return bad_entry(path, "is a system library, which the host provides");
   Result<ElfSummary> elf = check_elf(extent.in(file));
-  if (!elf) return error(ErrorCode::failed, "the bundle's entry {:?}: {}", path, elf.error().message);
+  if (!elf)
+    return error(ErrorCode::failed, "the bundle's entry {}: {}", quoted_path(path), elf.error().message);
   if (bundle.objects.emplace(name, Bundle::Object{extent, std::move(elf).value(), is_shared}).second)
     return success();
   return bad_entry(path, "is also in lib/");
@@ -104,7 +115,7 @@ Result<void> check_complete(const Bundle& bundle) {
       const std::string library = library_name(needed);
       if (is_system_library(needed) || (library != bundled_module_name && bundle.objects.contains(library)))
         continue;
-      return bad_entry("lib/" + library, fmt::format("is missing, although {:?} needs it", name));
+      return bad_entry("lib/" + library, fmt::format("is missing, although {} needs it", quoted_path(name)));
     }
   }
   return success();

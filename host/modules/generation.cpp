@@ -49,7 +49,9 @@ Generation::Generation(const ModuleFile& file, const Options& options, Mapping m
       sha256_(file.sha256),
       mapping_(std::move(mapping)),
       module_(module),
-      host_(std::make_unique<HostTable>(id_, options.host_version, options.log, mapping_.data_directory)) {}
+      host_(
+          std::make_unique<HostTable>(id_, options.host_version, options.log, mapping_.data_directory,
+                                      options.cache_dir.empty() ? "" : (options.cache_dir / id_).string())) {}
 
 Generation::~Generation() { end(); }
 

@@ -39,6 +39,7 @@ class Generation {
     std::string host_version;
     LogFunction log;
     std::string copies_key = "node.data_dir";  // the setting behind `copies_dir`, named in error messages
+    std::filesystem::path cache_dir{};         // absolute, with a folder for each module; empty for none
   };
 
   // Copies the module's file, maps the copy and checks that the module is compatible with this host, without

@@ -34,11 +34,12 @@ void release(void* /*state*/, void* memory, std::uint64_t /*size*/, std::uint64_
 }  // namespace
 
 HostTable::HostTable(std::string module, std::string host_version, LogFunction log,
-                     std::string data_directory)
+                     std::string data_directory, std::string cache_directory)
     : module_(std::move(module)),
       host_version_(std::move(host_version)),
       log_(std::move(log)),
       data_directory_(std::move(data_directory)),
+      cache_directory_(std::move(cache_directory)),
       abi_{sizeof(shoal_host),
            SHOAL_ABI,
            this,
@@ -49,7 +50,8 @@ HostTable::HostTable(std::string module, std::string host_version, LogFunction l
            &HostTable::abi_update_metric,
            &HostTable::abi_set_not_ready,
            &HostTable::abi_set_ready,
-           data_directory_.empty() ? nullptr : data_directory_.c_str()} {}
+           data_directory_.empty() ? nullptr : data_directory_.c_str(),
+           cache_directory_.empty() ? nullptr : cache_directory_.c_str()} {}
 
 void HostTable::log(shoal_log_level level, std::string_view text) const {
   if (!log_) {

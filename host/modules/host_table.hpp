@@ -35,7 +35,8 @@ class HostTable {
   static constexpr std::uint64_t help_bytes_max = 1'024;
 
   // `module` names the module in the log. `data_directory` is empty unless the module is a bundle.
-  HostTable(std::string module, std::string host_version, LogFunction log, std::string data_directory = "");
+  HostTable(std::string module, std::string host_version, LogFunction log, std::string data_directory = "",
+            std::string cache_directory = "");
   HostTable(const HostTable&) = delete;
   HostTable& operator=(const HostTable&) = delete;
 
@@ -71,6 +72,7 @@ class HostTable {
   std::string host_version_;
   LogFunction log_;
   std::string data_directory_;
+  std::string cache_directory_;
   std::array<Metric, metrics_max> metrics_;
   std::atomic<std::uint32_t> metric_count_{0};  // published after the metric's fields are written
   std::atomic<bool> registration_open_{true};

@@ -180,7 +180,7 @@ Result<Registry::Begun> Registry::begin_file(const ModuleFile& file, const confi
                                              Place place) const {
   std::unique_lock opening(open_mutex_);
   SHOAL_TRY(generation, Generation::open(file, {next_number(), options_.copies_dir, options_.host_version,
-                                                options_.log, options_.copies_key}));
+                                                options_.log, options_.copies_key, options_.cache_dir}));
   opening.unlock();
   {
     const std::lock_guard lock(mutex_);

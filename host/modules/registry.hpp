@@ -66,6 +66,7 @@ class Registry {
     std::string host_version;
     std::string copies_key = "node.data_dir";        // see Generation::Options::copies_key
     std::map<std::string, std::string> log_names{};  // by type; any other type's log has the type's name
+    std::filesystem::path cache_dir{};               // see Generation::Options::cache_dir
   };
   // Returns the configuration of the entity type with this name.
   using TypeConfig = std::function<config::ModuleTable(std::string_view type)>;

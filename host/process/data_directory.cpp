@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <string>
@@ -16,6 +17,7 @@
 #include "host/process/problems.hpp"
 #include "host/process/random_number.hpp"
 #include "journal/file/posix_storage.hpp"
+#include "shoal/base/descriptor.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::process {
@@ -74,6 +76,26 @@ Result<void> check_directory(const std::string& key, const fs::path& directory) 
 }
 
 }  // namespace
+
+fs::path seek_file(const config::Config& config, const std::string& source) {
+  return config.node.data_dir / ("seek-" + source);
+}
+
+fs::path module_cache_directory(const config::Config& config) { return config.node.data_dir / "cache"; }
+
+Result<void> replace_file(const fs::path& file, std::string_view content) {
+  const auto sync = [](const fs::path& path) {
+    const Descriptor opened(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    return opened.number() >= 0 && ::fsync(opened.number()) == 0;
+  };
+  const fs::path beside = file.string() + ".new";
+  std::ofstream out(beside, std::ios::binary);
+  out << content;
+  out.close();
+  if (out && sync(beside) && std::rename(beside.c_str(), file.c_str()) == 0 && sync(file.parent_path()))
+    return success();
+  return error(ErrorCode::failed, "cannot write {}: check its disk", file.string());
+}
 
 fs::path module_copies_directory(const config::Config& config) { return config.node.data_dir / "modules"; }
 

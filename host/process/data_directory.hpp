@@ -27,6 +27,13 @@ std::filesystem::path crashes_file(const config::Config& config);
 std::filesystem::path crashed_modules_file(const config::Config& config);
 // Lists the sources that an operator has paused, if the host is standalone.
 std::filesystem::path paused_sources_file(const config::Config& config);
+// Holds the targets of a paused source's seek.
+std::filesystem::path seek_file(const config::Config& config, const std::string& source);
+// Has a folder for each module, for what that module can fetch or compute again.
+std::filesystem::path module_cache_directory(const config::Config& config);
+
+// Replaces the file's content atomically and durably. It blocks.
+Result<void> replace_file(const std::filesystem::path& file, std::string_view content);
 
 // Returns the data directory's random id, and creates it if it is missing. If it cannot be stored, the next
 // process gets another one. Requires: the directory is locked.

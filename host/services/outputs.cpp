@@ -42,7 +42,9 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
     return TransactionClient::Outputs{now->names, now->topics};
   };
   const TransactionClient::Options client{config.kafka, "shoal-" + config.node.name + "-transactions",
-                                          outputs, config.journal.log == "file"};
+                                          outputs, config.journal.log == "file", audit_};
+  audit_broker_ = transactions::make_audit_broker(config.kafka, client.client_id);
+  audit_timeout_ = std::chrono::milliseconds(config.node.progress_warning_ms);
   transactions::TransactionThread::Options options;
   options.is_idle = true;
   options.make_client = [client] {
@@ -121,7 +123,15 @@ Result<void> Outputs::publish(sources::OutputTopics next, lanes::SinkFormats for
 
 void Outputs::poll(std::chrono::steady_clock::time_point now) {
   if (transactions_) transactions_->check(now);
+  if (now >= audit_due_) audit(now);
   add_logged_topics();
+}
+
+void Outputs::audit(std::chrono::steady_clock::time_point now) {
+  audit_due_ = now + std::min<std::chrono::milliseconds>(audit_timeout_ / 2, std::chrono::seconds(5));
+  if (auditor_.job_count() > 0 || !audit_->has_work()) return;
+  const auto now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
+  auditor_.run([this, now_ms] { audit_->check(*audit_broker_, now_ms, audit_timeout_.count()); });
 }
 
 // The letters of a topic that is not added stay in their shard's log, and the health check reports them.

@@ -6,7 +6,6 @@ shoal_library(shoal_sources PRECOMPILED lanes
     fed_types.cpp
     group_memberships.cpp
     group_watch.cpp
-    input_times.cpp
     log_identity.cpp
     misplaced_records.cpp
     module_offsets.cpp
@@ -15,6 +14,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     output_topics.cpp
     output_watch.cpp
     partition_issues.cpp
+    saved_seeks.cpp
     seek_targets.cpp
     shard_counts.cpp
     source.cpp

@@ -24,7 +24,6 @@
 #include "host/config/topic_pattern.hpp"
 #include "host/engine/partitions/source_plan.hpp"
 #include "host/kafka/group_assignment.hpp"
-#include "host/sources/input_times.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/misplaced_records.hpp"
 #include "host/sources/partition_issues.hpp"
@@ -75,11 +74,6 @@ struct Source {
     return misplaced_records_of(*config_in_effect(), *config);
   }
   bool forwards() const { return misplaced_records() == config::MisplacedRecords::forward; }
-  // Whether an expiry must wait for all partitions. Any unread record may turn out to be misplaced. This does
-  // not depend on `misplaced_records`, because records that were forwarded before a change may be pending.
-  bool delays_expiry() const {
-    return type_settings().erase_after != "never" && why_cannot_forward(*snapshot, *config).empty();
-  }
   // Returns an empty string unless the source has forwarded records on this host, or is bound to.
   // Requires: the mutex is locked, or this is the [sources] thread.
   std::string why_forwarding() const;
@@ -103,7 +97,6 @@ struct Source {
   const std::shared_ptr<const config::Config> snapshot;
   const config::Source* const config;
   const lanes::SourceIndex index;
-  const std::shared_ptr<InputTimes> input_times = std::make_shared<InputTimes>();  // if `delays_expiry`
   bool is_new_to_journal = false;  // its type was admitted to the journal without this source's topics
   std::vector<config::TopicPattern> patterns;
   std::shared_ptr<kafka::GroupAssignment> assignment;  // null unless the source joins its consumer group

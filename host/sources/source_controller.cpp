@@ -148,14 +148,6 @@ std::vector<lanes::PartitionPlan> SourceController::plans_of(lanes::SourceIndex 
   return {found->partitions.begin() + static_cast<std::ptrdiff_t>(first), found->partitions.end()};
 }
 
-std::map<std::string, std::shared_ptr<InputTimes>> SourceController::input_times() const {
-  std::map<std::string, std::shared_ptr<InputTimes>> times;
-  for (const auto& source : list_.current()) {
-    if (source->delays_expiry()) times[source->config->name] = source->input_times;
-  }
-  return times;
-}
-
 void SourceController::forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition) {
   if (const auto found = list_.find(source))
     found->forget({lanes::PartitionEvent::Kind::left, source, partition.topic, partition.partition, {}, ""});

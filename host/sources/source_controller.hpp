@@ -89,8 +89,6 @@ class SourceController {
   // Returns the plans of the same partitions, whose list only grows, from index `first` on.
   // [any-thread]
   std::vector<lanes::PartitionPlan> plans_of(lanes::SourceIndex source, std::size_t first) const;
-  // Returns the times of the sources that delay an expiry, keyed by the sources' names. [any-thread]
-  std::map<std::string, std::shared_ptr<InputTimes>> input_times() const;
   // Drops the issues of a partition that an operator has moved to another offset. [any-thread]
   void forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition);
 

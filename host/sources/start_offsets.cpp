@@ -8,6 +8,7 @@
 
 #include "host/sources/commit_note.hpp"
 #include "host/sources/partition_name.hpp"
+#include "host/sources/saved_seeks.hpp"
 #include "shoal/abi/offsets.h"
 
 namespace shoal::sources {
@@ -85,6 +86,8 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
     const Source& of, std::vector<kafka::TopicPartition> partitions, const ModuleOffsets::Starts& own,
     config::Start start) const {
   const config::Source& source = *of.config;
+  if (!ctx_.lanes->paused_sources().contains(source.name)) forget_seeks(*of.snapshot, source.name);
+  const SeekTargets seeks = saved_seeks(*of.snapshot, source.name);
   kafka::StartQuestion question{std::nullopt, std::move(partitions), start, source.start_time_ms};
   if (source.offsets == config::OffsetStorage::group) question.group = source.group;
   SHOAL_TRY(starts, ctx_.topics->start_offsets(
@@ -95,6 +98,11 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const std::optional<Offset> committed = starts[i].committed;
     Beginning& one = all.emplace_back(Beginning{own[i].value_or(starts[i].start), committed, ""});
+    if (const auto seek = seeks.find({question.partitions[i].topic, starts[i].partition});
+        seek != seeks.end()) {
+      one.start = seek->second;
+      continue;
+    }
     if (source.joins_group()) {
       // Another member may have had the partition, so `start` applies only if no offset is stored, and only
       // a Shoal host's commit shows that a journal was lost.

@@ -6,6 +6,7 @@ shoal_library(shoal_storage PRECOMPILED lanes
     journal.cpp
     journal_claim.cpp
     journal_lock.cpp
+    journal_memory.cpp
     journal_revisions.cpp
     kafka_journal.cpp
     kafka_requirements.cpp

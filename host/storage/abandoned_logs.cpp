@@ -33,7 +33,8 @@ Error abandoned(const config::Config& config, const std::string& type, const std
   return error(
       ErrorCode::refused,
       "type {0} would start empty, but {1}: to keep those states, {2}; to discard them, stop all hosts "
-      "and run 'shoal journal delete {3} --config FILE'; then restart the hosts",
+      "and run 'shoal journal delete {3} --config FILE'; then restart the hosts. If another service may own "
+      "that log, give this one its own cluster.name and journal instead",
       type, evidence, way_to_keep(config, type, log), log);
 }
 

@@ -13,6 +13,7 @@
 #include "host/process/random_number.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "host/storage/journal_lock.hpp"
+#include "host/storage/journal_memory.hpp"
 #include "host/storage/shard_logs.hpp"
 #include "journal/application_type.hpp"
 #include "journal/file/claim_files.hpp"
@@ -21,6 +22,7 @@
 #include "journal/file/identity.hpp"
 #include "journal/file/journal_reader.hpp"
 #include "journal/file/log_thread.hpp"
+#include "journal/file/note_files.hpp"
 #include "journal/file/posix_storage.hpp"
 #include "journal/file/writer_file.hpp"
 #include "journal/unfinished_import.hpp"
@@ -55,11 +57,29 @@ Result<void> open_once(std::unique_ptr<journal::PosixStorage>& storage,
 Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t stored,
                   std::uint32_t shards) {
   const std::string stored_text = std::to_string(stored);
-  return error(ErrorCode::refused,
-               "type {} has {} shards in the journal {}, but is now configured with {}, so its entities "
-               "would not be found: set types.{}.shards = {} (or workers, if it has them), or use another "
-               "journal.directory to start with empty states",
-               type, stored_text, directory.string(), shards, type, stored_text);
+  return error(
+      ErrorCode::refused,
+      "type {} has {} shards in the journal {}, but is now configured with {}, so its entities "
+      "would not be found: set types.{}.shards = {} (or workers, if it has them), or, if the journal is "
+      "another service's, give this one its own journal.directory",
+      type, stored_text, directory.string(), shards, type, stored_text);
+}
+
+// Creates nothing. A damaged id is reported when its log is opened.
+Result<JournalMemory::Found> find_journal(const std::filesystem::path& directory) {
+  JournalMemory::Found found{directory.string(), {}, [](const auto&...) { return false; }};
+  std::error_code failure;
+  if (!std::filesystem::is_directory(directory, failure)) return found;
+  SHOAL_TRY(storage, journal::PosixStorage::open(directory));
+  SHOAL_TRY(notes, journal::read_notes(*storage));
+  found.notes = std::move(notes);
+  if (const auto identity = journal::read_identity(*storage); identity && !identity.value()) return found;
+  found.has_log = [files = std::shared_ptr(std::move(storage))](const std::string& log,
+                                                                const journal::JournalId& id) {
+    const Result<journal::JournalId> stored = journal::read_log_id(*files, log);
+    return !stored || stored.value() == id;
+  };
+  return found;
 }
 
 class FileApplicationLogs final : public ApplicationLogs {
@@ -120,11 +140,15 @@ class FileApplicationLogs final : public ApplicationLogs {
 class FileShardLogs final : public ShardLogs {
  public:
   FileShardLogs(std::filesystem::path directory, JournalLock lock, std::uint64_t owner,
-                config::MemoryBudget budget)
-      : directory_(std::move(directory)), lock_(std::move(lock)), owner_(owner), budget_(std::move(budget)) {}
+                config::MemoryBudget budget, journal::LogMemory& memory)
+      : directory_(std::move(directory)),
+        lock_(std::move(lock)),
+        owner_(owner),
+        budget_(std::move(budget)),
+        memory_(memory) {}
 
   Result<void> give(lanes::Lane& lane) override {
-    SHOAL_TRY(log, start_log(log_segment_bytes, lane.waker()));
+    SHOAL_TRY(log, start_log(log_segment_bytes, lane.waker(), &memory_));
     lane.use_log(std::move(log));
     return success();
   }
@@ -135,7 +159,7 @@ class FileShardLogs final : public ShardLogs {
   std::string place() const override { return lock_.place(); }
 
   Result<journal::LogAccess> coordinator_log(std::function<void()> wake) override {
-    SHOAL_TRY(log, start_log(internal_segment_bytes, wake));
+    SHOAL_TRY(log, start_log(internal_segment_bytes, wake, nullptr));
     SHOAL_TRYV(
         journal::register_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
     const journal::ShardName shard{host_sharding::coordinator_type, ShardId{0}};
@@ -159,11 +183,12 @@ class FileShardLogs final : public ShardLogs {
   }
 
  private:
-  Result<std::unique_ptr<journal::LaneLog>> start_log(std::uint64_t segment_bytes,
-                                                      std::function<void()> wake) {
+  Result<std::unique_ptr<journal::LaneLog>> start_log(std::uint64_t segment_bytes, std::function<void()> wake,
+                                                      journal::LogMemory* memory) {
     SHOAL_TRYV(open_once(storage_, directory_));
     journal::LogThreadOptions options = file_log_options(segment_bytes, std::move(wake));
     options.log.owner = journal::OwnerId{owner_};
+    options.log.memory = memory;
     options.log.id_of = [this](const std::string& type) { return journal::read_log_id(*storage_, type); };
     options.log.on_undeleted = [](const std::string& why) {
       spdlog::warn("journal: obsolete files could not be deleted: {}", why);
@@ -183,6 +208,7 @@ class FileShardLogs final : public ShardLogs {
   const JournalLock lock_;
   const std::uint64_t owner_;
   const config::MemoryBudget budget_;
+  journal::LogMemory& memory_;
   std::unique_ptr<journal::PosixStorage> storage_;
 };
 
@@ -191,11 +217,14 @@ class FileJournal final : public Journal {
   explicit FileJournal(const config::Config& config)
       : config_(config), directory_(process::journal_directory(config)) {}
 
-  Result<std::unique_ptr<ShardLogs>> open_shard_logs(std::uint64_t owner,
-                                                     const config::MemoryBudget& budget) const override {
+  Result<std::unique_ptr<ShardLogs>> open_shard_logs(std::uint64_t owner, const config::MemoryBudget& budget,
+                                                     JournalMemory& memory) const override {
+    SHOAL_TRY(found, find_journal(directory_));
+    if (const Result<void> admitted = memory.admit(found); !admitted)
+      return error(ErrorCode::bad_config, admitted.error().message);
     SHOAL_TRY(lock, JournalLock::take(directory_, config_));
     return std::unique_ptr<ShardLogs>(
-        std::make_unique<FileShardLogs>(directory_, std::move(lock), owner, budget));
+        std::make_unique<FileShardLogs>(directory_, std::move(lock), owner, budget, memory.logs()));
   }
 
   Result<void> check_users() const override { return JournalLock::check(directory_, config_); }
@@ -273,6 +302,11 @@ class FileJournal final : public Journal {
     SHOAL_TRY(writers, logs_in(directory_));
     if (has_application()) writers.try_emplace(journal::application_type);
     return writers;
+  }
+
+  Result<void> write_note(const std::string& name, std::int64_t value) override {
+    SHOAL_TRYV(open_once(storage_, directory_));
+    return journal::write_note(*storage_, name, value);
   }
 
   std::string place_of(const std::string& log) const override {

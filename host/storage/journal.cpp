@@ -3,8 +3,10 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/process/clock.hpp"
 #include "host/storage/file_journal.hpp"
 #include "host/storage/kafka_journal.hpp"
+#include "journal/notes.hpp"
 
 namespace shoal::control {
 
@@ -26,6 +28,14 @@ Result<void> Journal::check_abandoned(const config::Config& config, const Starti
                                       const std::set<std::string>& loaded) const {
   SHOAL_TRY(known, known_logs());
   return check_abandoned_logs(config, type, known, loaded);
+}
+
+Result<void> accept_loss(Journal& journal, const config::Cluster& cluster, const std::string& log) {
+  const Result<void> written =
+      journal.write_note(journal::accepted_note(cluster.name) + log, process::unix_ms());
+  if (written) return success();
+  return error(written.error().code, "the journal cannot record the loss of earlier data: {}",
+               written.error().message);
 }
 
 Result<std::unique_ptr<Journal>> open_journal(const config::Config& config, JournalUser user,

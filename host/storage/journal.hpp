@@ -19,6 +19,7 @@
 
 namespace shoal::control {
 
+class JournalMemory;
 class ShardLogs;
 
 // An entity type's log, as this host would write it.
@@ -44,9 +45,11 @@ class Journal {
   // --- For a host, and for `shoal check-config`. None of these waits for a broker. ---
 
   // Claims the journal's directory, or starts to monitor its topics. `owner` is a random id for this run of
-  // the host. The result may outlive this object.
+  // the host. The result may outlive this object, but not `memory`. Nothing is changed unless `memory` admits
+  // the journal: a directory fails with bad_config otherwise, and topics report it to `ShardLogs::health`.
   virtual Result<std::unique_ptr<ShardLogs>> open_shard_logs(std::uint64_t owner,
-                                                             const config::MemoryBudget& budget) const = 0;
+                                                             const config::MemoryBudget& budget,
+                                                             JournalMemory& memory) const = 0;
   // Checks whether other hosts keep this one out, without claiming anything.
   virtual Result<void> check_users() const { return success(); }
   // Checks for the errors of `ShardLogs::open_type` without writing. `shards` is empty if the type's topics
@@ -82,12 +85,18 @@ class Journal {
   virtual Result<std::unique_ptr<ApplicationLogs>> application_logs() = 0;
   // Returns the logs of the entity types and the application, including those whose Kafka topic is gone.
   virtual Result<journal::LogWriters> logs() = 0;
+  // Durably sets one of the `journal::Notes`, even if the journal is empty.
+  virtual Result<void> write_note(const std::string& name, std::int64_t value) = 0;
   // Says where a type's log is stored.
   virtual std::string place_of(const std::string& log) const = 0;
   // Discards the logs of all shards of a type. Fails if a host is using the journal, and keeps hosts from
   // starting meanwhile. An interrupted call can be repeated. Requires: `logs` has listed the log.
   virtual Result<void> delete_log(const std::string& log, const config::MemoryBudget& budget) = 0;
 };
+
+// Lets the cluster's hosts forget what they remember of the log until now, or of all logs if its name is
+// empty.
+Result<void> accept_loss(Journal& journal, const config::Cluster& cluster, const std::string& log);
 
 // Only a `command` may use the second group of functions. A `check` creates no Kafka client, and therefore
 // knows no logs in Kafka.

@@ -107,9 +107,9 @@ class KafkaJournal final : public Journal {
     return success();
   }
 
-  Result<std::unique_ptr<ShardLogs>> open_shard_logs(std::uint64_t owner,
-                                                     const config::MemoryBudget& budget) const override {
-    SHOAL_TRY(shard_logs, KafkaShardLogs::create(config_, owner, budget));
+  Result<std::unique_ptr<ShardLogs>> open_shard_logs(std::uint64_t owner, const config::MemoryBudget& budget,
+                                                     JournalMemory& memory) const override {
+    SHOAL_TRY(shard_logs, KafkaShardLogs::create(config_, owner, budget, &memory));
     return std::unique_ptr<ShardLogs>(std::move(shard_logs));
   }
 
@@ -238,6 +238,10 @@ class KafkaJournal final : public Journal {
     return writers;
   }
 
+  Result<void> write_note(const std::string& name, std::int64_t value) override {
+    return admin_->write_note(name, value, config_.journal.kafka_replication_factor, timeout_);
+  }
+
   std::string place_of(const std::string& log) const override { return "topic " + prefix_ + log; }
 
   // The command claims the journal as a standalone host does, under a name that no host has.
@@ -246,12 +250,18 @@ class KafkaJournal final : public Journal {
     const std::string name = fmt::format("journal-delete-{:016x}", owner);
     SHOAL_TRY(shard_logs, KafkaShardLogs::create(config_, owner, budget));
     shard_logs->open_coordinator_topic(name);
-    JournalClaim claim(*shard_logs, sharding::StandaloneClaim({cluster::Uid{owner}, name, ""}, name));
+    JournalClaim claim(*shard_logs,
+                       sharding::StandaloneClaim({cluster::Uid{owner}, name, ""}, name,
+                                                 {config_.cluster.name, config_.cluster.renamed_from}));
     claim.begin();
     base::Alarm pause;
     for (const std::int64_t end_ms = process::steady_ms() + claim_wait_ms; !claim.is_admitted();
          pause.wait(50)) {
-      if (!claim.check()) return error(ErrorCode::refused, "the journal is in use: stop all its hosts first");
+      if (const Result<void> checked = claim.check(); !checked) {
+        return error(ErrorCode::refused, checked.error().code == ErrorCode::refused
+                                             ? checked.error().message
+                                             : "the journal is in use: stop all its hosts first");
+      }
       if (process::steady_ms() > end_ms)
         return error(ErrorCode::unavailable, "the journal could not be claimed: {}", shard_logs->issue());
     }

@@ -40,6 +40,21 @@ std::size_t fetches_max(const config::MemoryBudget& budget) {
   return std::clamp<std::size_t>(budget.read_bytes() / journal::record_bytes_max_default, 4, 64);
 }
 
+// A log that only the catalog has counts too, because its lost topic is reported when its type opens.
+Result<void> admit_topics(JournalMemory* memory, const std::string& place, journal::KafkaAdmin& admin,
+                          std::chrono::milliseconds timeout) {
+  JournalMemory::Found found{place, {}, {}};
+  SHOAL_TRY(catalog, admin.catalog(timeout, &found.notes));
+  found.has_log = [&admin, &listed = catalog, timeout](const std::string& log,
+                                                       const journal::JournalId& id) -> Result<bool> {
+    if (const auto entry = listed.find(log); entry != listed.end() && entry->second.journal == id)
+      return true;
+    SHOAL_TRY(state, admin.check(log, id, timeout));
+    return state == journal::KafkaTopicState::intact;
+  };
+  return memory->admit(found);
+}
+
 }  // namespace
 
 journal::KafkaClientOptions journal_client(const config::Config& config) {
@@ -58,16 +73,23 @@ journal::KafkaClientOptions journal_client(const config::Config& config) {
 
 Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Config& config,
                                                                std::uint64_t owner,
-                                                               const config::MemoryBudget& budget) {
+                                                               const config::MemoryBudget& budget,
+                                                               JournalMemory* memory) {
   journal::KafkaClientOptions client = journal_client(config);
   client.fetch_queue_bytes =
       std::min(client.fetch_queue_bytes, budget.read_bytes() / fetches_max(budget) / 2);
   journal::KafkaTopicMonitor::Options options;
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
+  if (memory != nullptr) {
+    options.admit =
+        std::bind_front(admit_topics, memory,
+                        fmt::format("the topics {}* at {}", client.topic_prefix, client.bootstrap_servers));
+  }
   SHOAL_TRY(monitor, journal::KafkaTopicMonitor::start(std::move(options)));
   std::unique_ptr<KafkaShardLogs> logs(
       new KafkaShardLogs(std::move(client), owner, budget, std::move(monitor)));
+  if (memory != nullptr) logs->memory_ = &memory->logs();
   for (const RequiredTopic& topic : journal_topics(config))
     logs->topic_names_ += (logs->topic_names_.empty() ? "" : ", ") + topic.name;
   return logs;
@@ -84,8 +106,8 @@ void KafkaShardLogs::start(const config::Config& config) {
   open_coordinator_topic(config.node.name);
   if (config.cluster.is_on()) return;
   claim_ = std::make_unique<JournalClaim>(
-      *this,
-      sharding::StandaloneClaim({cluster::Uid{owner_}, host_, ""}, process::data_directory_id(config)));
+      *this, sharding::StandaloneClaim({cluster::Uid{owner_}, host_, ""}, process::data_directory_id(config),
+                                       {config.cluster.name, config.cluster.renamed_from}));
 }
 
 void KafkaShardLogs::begin_claim() {
@@ -93,8 +115,9 @@ void KafkaShardLogs::begin_claim() {
 }
 
 Result<void> KafkaShardLogs::check_claim() const {
-  if (claim_) return claim_->check();
-  return success();
+  const Result<void> checked = claim_ ? claim_->check() : success();
+  if (checked) return success();
+  return error(ErrorCode::bad_config, checked.error().message);
 }
 
 void KafkaShardLogs::release_claim() { claim_.reset(); }
@@ -106,11 +129,13 @@ void KafkaShardLogs::stop() {
   monitor_.reset();
 }
 
-Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake) {
+Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake,
+                                                                   journal::LogMemory* memory) {
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
   options.append_bytes_max = std::min(options.append_bytes_max, budget_.append_bytes());
+  options.memory = memory;
   options.fetches_max = fetches_max(budget_);
   options.chunk_bytes = std::min(options.chunk_bytes, client_.fetch_queue_bytes / 2);
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
@@ -141,7 +166,7 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
 }
 
 Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
-  SHOAL_TRY(log, make_log(lane.waker()));
+  SHOAL_TRY(log, make_log(lane.waker(), memory_));
   monitor_->on_cut([&lane](const journal::LogShard& shard) {
     lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
   });
@@ -166,7 +191,7 @@ Result<void> KafkaShardLogs::open_type(const TypeLog& log, std::uint32_t shards)
 
 Result<journal::LogAccess> KafkaShardLogs::coordinator_log(std::function<void()> wake) {
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
-  SHOAL_TRY(log, make_log(std::move(wake)));
+  SHOAL_TRY(log, make_log(std::move(wake), nullptr));
   return journal::LogAccess{std::move(log),
                             std::make_unique<journal::KafkaObserver>(
                                 std::move(client), coordinator_id().value_or(journal::JournalId{}),

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/storage/journal_memory.hpp"
 #include "host/storage/shard_logs.hpp"
 #include "journal/kafka/kafka_topic_monitor.hpp"
 
@@ -26,8 +27,10 @@ class KafkaShardLogs final : public ShardLogs {
  public:
   // `owner` is a random id for this run of the host. The call does not wait for a broker. It fails with
   // `bad_config` if librdkafka rejects a property. Requires: `[kafka.client]` has been validated.
+  // `memory` is as for `Journal::open_shard_logs`, or null for a command.
   static Result<std::unique_ptr<KafkaShardLogs>> create(const config::Config& config, std::uint64_t owner,
-                                                        const config::MemoryBudget& budget);
+                                                        const config::MemoryBudget& budget,
+                                                        JournalMemory* memory = nullptr);
   ~KafkaShardLogs() override;
 
   Result<void> give(lanes::Lane& lane) override;
@@ -59,13 +62,14 @@ class KafkaShardLogs final : public ShardLogs {
  private:
   KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner, const config::MemoryBudget& budget,
                  std::shared_ptr<journal::KafkaTopicMonitor> monitor);
-  Result<std::unique_ptr<journal::LaneLog>> make_log(std::function<void()> wake);
+  Result<std::unique_ptr<journal::LaneLog>> make_log(std::function<void()> wake, journal::LogMemory* memory);
   void add_internal_topic(const std::string& type, std::uint32_t shards);
   std::optional<journal::JournalId> coordinator_id() const;
 
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;
   config::MemoryBudget budget_;
+  journal::LogMemory* memory_ = nullptr;
   std::string host_;
   std::vector<std::function<void()>> lane_wakers_;
   const std::shared_ptr<std::atomic<bool>> holds_shards_ = std::make_shared<std::atomic<bool>>(false);

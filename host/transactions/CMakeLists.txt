@@ -1,5 +1,6 @@
 shoal_library(shoal_transactions
   SOURCES
+    output_audit.cpp
     transaction_client.cpp
     transaction_protocol.cpp
     transaction_thread.cpp

@@ -25,6 +25,8 @@ Outcome TransactionClient::execute(const Request& request) {
 
 Result<void> TransactionClient::run(const InitProducer& request, Outcome&) {
   producer_.reset();
+  options_.audit->producer_ended(std::chrono::steady_clock::now().time_since_epoch() /
+                                 std::chrono::milliseconds(1));
   has_flushed_ = false;
   SHOAL_TRY(producer,
             TransactionalProducer::create(options_.kafka, {request.transactional_id, options_.client_id}));
@@ -86,7 +88,9 @@ Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome
                                     : refusal_of(outcome.refusals.front().output, sent.error());
   }
   outcome.may_have_committed = true;
-  return producer_->commit();
+  const Result<void> committed = producer_->commit();
+  options_.audit->committed(producer_->take_committed());
+  return committed;
 }
 
 // The sink of a recovered emit may have been added again since the lane submitted the emit.

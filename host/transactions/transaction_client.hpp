@@ -13,6 +13,7 @@
 #include "host/engine/turns/sink_names.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/kafka/transactional_producer.hpp"
+#include "host/transactions/output_audit.hpp"
 #include "host/transactions/requests.hpp"
 
 namespace shoal::transactions {
@@ -30,6 +31,7 @@ class TransactionClient {
     std::function<Outputs()> outputs;
     // With the file log, the topics whose partitions stand for the shards must be created here.
     bool creates_mark_topics = false;
+    std::shared_ptr<OutputAudit> audit = std::make_shared<OutputAudit>();
   };
 
   explicit TransactionClient(Options options) : options_(std::move(options)) {}

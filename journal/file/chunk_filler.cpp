@@ -11,11 +11,11 @@ ChunkFiller::ChunkFiller(std::unique_ptr<LogRead> read, const std::vector<FileLo
 }
 
 Result<void> ChunkFiller::step() {
-  SHOAL_TRY(goes_on, read_->step(*this));
-  if (goes_on) return success();
+  auto stepped = read_->step(*this);
+  if (!read_->has_ended()) return stepped ? Result<void>(success()) : std::move(stepped).error();
   is_read_ = true;
   for (auto& [shard, filling] : shards_) {
-    if (filling.records > 0) finish(shard, filling);
+    if (filling.records > 0 && failure_of(shard) == nullptr) finish(shard, filling);
   }
   return success();
 }

@@ -28,9 +28,11 @@ class ChunkFiller final : private RecordSink {
   ChunkFiller(std::unique_ptr<LogRead> read, const std::vector<FileLog::ReadRequest>& requests,
               std::size_t chunk_bytes);
 
-  // Reads the next piece of the file. Fails on an I/O error or damaged data.
+  // Reads the next piece of the file. Fails if no shard can be read further.
   Result<void> step();
   bool is_read() const { return is_read_; }
+  // Returns null if all of the shard's records were read. Requires: is_read().
+  const Error* failure_of(LogShard shard) const { return read_->failure_of(shard); }
 
   bool has_chunks() const { return !ready_.empty(); }
   // Requires: has_chunks().

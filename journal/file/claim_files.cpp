@@ -144,6 +144,18 @@ Result<std::vector<ShardName>> ClaimFiles::shards() {
   return found;
 }
 
+Result<bool> ClaimFiles::has_claims_of(const LogMemory& memory) {
+  for (const LogMemory::Remembered& known : memory.shards()) {
+    if (known.epoch == Epoch{}) continue;
+    const std::string directory = directory_of({known.log, known.shard});
+    SHOAL_TRY(exists, storage_.exists(directory));
+    SHOAL_TRY(found, exists ? read(directory) : Result<std::vector<FoundClaim>>(std::vector<FoundClaim>()));
+    const auto is_recent = [&known](const FoundClaim& one) { return one.claim && one.epoch >= known.epoch; };
+    if (std::ranges::none_of(found, is_recent)) return false;
+  }
+  return true;
+}
+
 Result<std::set<Volume>> ClaimFiles::named_volumes() {
   std::set<Volume> volumes;
   references_.clear();

@@ -16,6 +16,7 @@
 #include "journal/chain.hpp"
 #include "journal/file/sector.hpp"
 #include "journal/file/storage.hpp"
+#include "journal/log_memory.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::journal {
@@ -61,6 +62,8 @@ class ClaimFiles {
   // Returns all volumes that any claim references. Fails if a claim is unreadable, because that claim could
   // reference any volume.
   Result<std::set<Volume>> named_volumes();
+  // Whether each remembered shard still has the claim that it was remembered with, or a later one.
+  Result<bool> has_claims_of(const LogMemory& memory);
   // Whether any of the claims that the last `named_volumes` found still references the volume. This reads one
   // claim on average. If the result is false, a claim that was written since may still reference the volume.
   Result<bool> is_still_named(Volume volume);

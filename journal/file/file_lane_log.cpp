@@ -462,7 +462,9 @@ bool FileLaneLog::read_on() {
     }
     if (reading_->is_read()) {
       reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t records) {
-        if (log_->owns(request.shard, request.epoch)) report(ReadEnd{request.shard, records});
+        if (!log_->owns(request.shard, request.epoch)) return;
+        if (const Error* failure = reading_->failure_of(request.shard)) return fail_read(request, *failure);
+        report(ReadEnd{request.shard, records});
       });
       reading_.reset();
       return true;

@@ -140,6 +140,8 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   }
   Sequence next = claim.first;
   for (std::string_view rest = predecessor.again; take_record(rest);) ++next.value;
+  if (options_.memory != nullptr)
+    SHOAL_TRYV(options_.memory->check(request.type, request.shard, id, Sequence(next.value - 1)));
   std::unique_ptr<File> own = std::move(file);
   SHOAL_TRYV(append_again(shard, epoch, predecessor.again));
   const Position again_end = data_->end();
@@ -157,6 +159,11 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   SHOAL_TRY(fence, claims_.check_fence(*owned.file, owned.next_path));
   if (!is_committed(fence)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
+  if (options_.memory != nullptr) {
+    SHOAL_TRY(extent,
+              options_.memory->admit(request.type, request.shard, id, Sequence(next.value - 1), epoch));
+    owned.extent = std::move(extent);
+  }
   Claimed claimed{shard, epoch, claim.decision, next, claim.earlier_lease_ms, owned_epochs(owned.chain, next),
                   id};
   owned_.emplace(shard, std::move(owned));
@@ -185,6 +192,10 @@ bool FileLog::scan_for_claim(const ClaimRequest& request, std::uint64_t bytes) {
 Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Link& link) {
   VolumeIndex& index = index_of(link.claim.volume);
   SHOAL_TRYV(index.refresh());
+  if (Result<void> intact = index.check(link.claim); !intact) {
+    index.forget();  // so that a retry notices a restored file
+    return std::move(intact).error();
+  }
   Predecessor predecessor{link, Sequence(link.claim.first.value - 1), "", longest_lease_ms(link.claim)};
   predecessor.link.end = std::max(index.synced_end(), link.claim.start);
   const EpochSummary* summary = index.find(shard, link.claim.epoch);
@@ -270,6 +281,7 @@ void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutc
   }
   Owned& owned = at->second;
   outcome.committed.push_back({part.shard, part.epoch, part.through});
+  if (owned.extent) owned.extent->store(part.through.value, std::memory_order_relaxed);
   owned.chain.back().end = data_->end();
   owned.chain.back().end_sequence = Sequence(part.through.value + 1);
   if (part.begins_checkpoint) owned.begun[*part.begins_checkpoint] = commit;
@@ -413,6 +425,10 @@ Result<void> FileLog::collect(const std::set<Volume>& volumes) {
   // A takeover may call this function for each shard, so reading all claims every time would be quadratic.
   if (are_all_named) return success();
   SHOAL_TRY(named, claims_.named_volumes());
+  // So could a claim that is missing, and that an operator may put back.
+  SHOAL_TRY(has_all,
+            options_.memory != nullptr ? claims_.has_claims_of(*options_.memory) : Result<bool>(true));
+  if (!has_all) return error(ErrorCode::refused, "a claim that the host remembers is missing");
   SHOAL_TRY(all, list_volumes(storage_));
   for (const auto& [volume, lock] : left) {
     if (named.contains(volume)) continue;

@@ -24,6 +24,7 @@
 #include "journal/file/storage.hpp"
 #include "journal/file/volume_index.hpp"
 #include "journal/lane_log.hpp"
+#include "journal/log_memory.hpp"
 
 namespace shoal::journal {
 
@@ -37,6 +38,8 @@ struct FileLogOptions {
   std::function<Sequence(LogShard)> first_of{};
   // If set, this returns the id that a claim reports instead of the journal's (see `read_log_id`).
   std::function<Result<JournalId>(const std::string& type)> id_of{};
+  // If set, a claim is refused unless this admits its log. It must outlive the FileLog.
+  LogMemory* memory = nullptr;
 };
 
 using ClaimOutcome = std::variant<Claimed, ClaimRefused>;
@@ -143,6 +146,7 @@ class FileLog {
     std::string next_path;
     Position needed_from;
     std::map<Sequence, Position> begun;  // unfinished checkpoints, with the commits in which they begin
+    LogMemory::Extent extent{};          // may be null
   };
   struct Predecessor {
     Link link;

@@ -32,6 +32,7 @@ Result<ShardFound> JournalReader::find(const ShardName& name) {
   if (found.chain.empty()) return found;
   Link& last = found.chain.back();
   SHOAL_TRY(index, index_of(last.claim.volume));
+  SHOAL_TRYV(index->check(last.claim));
   const EpochSummary* summary = index->find(found.shard, last.claim.epoch);
   last.end = std::max(index->end(), last.claim.start);
   last.end_sequence = summary == nullptr ? last.claim.first : Sequence(summary->last.value + 1);

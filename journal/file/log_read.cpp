@@ -9,7 +9,10 @@ namespace shoal::journal {
 
 LogRead::LogRead(Storage& storage, const JournalId& journal, std::vector<ReadPlan> plans)
     : storage_(storage), journal_(journal) {
-  for (ReadPlan& plan : plans) readings_.push_back({std::move(plan), Sequence(0)});
+  for (ReadPlan& plan : plans) {
+    const Sequence first = plan.first;
+    readings_.push_back({std::move(plan), first});
+  }
 }
 
 // Starts scanning the next volume of the first unfinished shard, together with all shards that need the same
@@ -55,14 +58,12 @@ Result<void> LogRead::take(const ScannedCommit& commit, RecordSink& sink) {
     if (header->epoch != stretch.epoch) continue;
     if (commit.position < stretch.from || commit.position >= stretch.end) continue;
     if (header->sequence < reading.plan.first || header->sequence >= reading.plan.next) continue;
-    const Sequence expected = reading.expected.value == 0 ? reading.plan.first : reading.expected;
-    if (header->sequence != expected) {
-      return error(
-          ErrorCode::refused,
-          "record {} of shard {} is missing from the journal: restore a backup (docs/operations/backup.md)",
-          expected.value, header->shard.shard.value);
+    // After a gap, no later record is the expected one.
+    if (header->sequence != reading.expected) {
+      fail(reading);
+      continue;
     }
-    reading.expected = Sequence(expected.value + 1);
+    ++reading.expected.value;
     sink.record(header->shard, *bytes);
   }
   return success();
@@ -74,24 +75,42 @@ Result<bool> LogRead::step(RecordSink& sink) {
       SHOAL_TRY(begun, begin_scan());
       if (!begun) break;
     }
-    SHOAL_TRY(commit, scan_->next(scan_end_));
+    auto commit = scan_->next(scan_end_);
+    if (!commit && commit.error().code != ErrorCode::refused) return std::move(commit).error();
     if (!commit) {
+      damage_ = std::move(commit).error();
+      SHOAL_TRY(is_skipped, scan_->skip_damage());
+      if (!is_skipped) end_scan();
+    } else if (!commit.value()) {
       end_scan();
-      continue;
+    } else {
+      bytes_ += commit.value()->records.size();
+      SHOAL_TRYV(take(*commit.value(), sink));
+      return true;
     }
-    bytes_ += commit->records.size();
-    SHOAL_TRYV(take(*commit, sink));
-    return true;
   }
+  has_ended_ = true;
   for (const Reading& reading : readings_) {
-    const Sequence reached = reading.expected.value == 0 ? reading.plan.first : reading.expected;
-    if (reached >= reading.plan.next) continue;
-    return error(ErrorCode::refused,
-                 "record {} of shard {} is missing at the end of the journal: restore a backup "
-                 "(docs/operations/backup.md)",
-                 reached.value, reading.plan.shard.shard.value);
+    if (reading.expected < reading.plan.next) fail(reading);
   }
+  if (!failures_.empty()) return failures_.begin()->second;
   return false;
+}
+
+void LogRead::fail(const Reading& reading) {
+  const LogShard shard = reading.plan.shard;
+  if (failures_.contains(shard)) return;
+  failures_.emplace(
+      shard,
+      damage_.value_or(error(
+          ErrorCode::refused,
+          "record {} of shard {} is missing from the journal: restore a backup (docs/operations/backup.md)",
+          reading.expected.value, shard.shard.value)));
+}
+
+const Error* LogRead::failure_of(LogShard shard) const {
+  const auto found = failures_.find(shard);
+  return found == failures_.end() ? nullptr : &found->second;
 }
 
 }  // namespace shoal::journal

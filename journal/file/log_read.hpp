@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <unordered_map>
@@ -44,15 +45,20 @@ class LogRead {
  public:
   LogRead(Storage& storage, const JournalId& journal, std::vector<ReadPlan> plans);
 
-  // Advances by one commit. Returns false at the end. Fails if expected data is missing or damaged.
+  // Advances by one commit. Returns false at the end. Fails if expected data is missing or damaged, but first
+  // reads the shards that do not need that data.
   Result<bool> step(RecordSink& sink);
+  // Whether the end has been reached, so that only the shards with a `failure_of` are incomplete.
+  bool has_ended() const { return has_ended_; }
+  // Returns null unless some of the shard's records are missing.
+  const Error* failure_of(LogShard shard) const;
   // The size of the commits that have been read, including the records of other shards.
   std::uint64_t bytes() const { return bytes_; }
 
  private:
   struct Reading {
     ReadPlan plan;
-    Sequence expected;  // the next sequence number; zero before the first record
+    Sequence expected;  // the next sequence number
   };
 
   using Readings = std::unordered_map<LogShard, Reading*>;
@@ -60,6 +66,7 @@ class LogRead {
   Result<bool> begin_scan();
   Result<void> take(const ScannedCommit& commit, RecordSink& sink);
   void end_scan();
+  void fail(const Reading& reading);
 
   Storage& storage_;
   JournalId journal_;
@@ -69,6 +76,9 @@ class LogRead {
   std::optional<LogScan> scan_;
   Position scan_end_;
   std::uint64_t bytes_ = 0;
+  std::optional<Error> damage_;  // the last one that was skipped
+  std::map<LogShard, Error> failures_;
+  bool has_ended_ = false;
 };
 
 }  // namespace shoal::journal

@@ -14,16 +14,17 @@ namespace {
 
 constexpr std::size_t window_bytes = 256 * 1024;  // fits in the CPU cache
 
-// Whether `bytes`, which start at position `begin`, contain a valid commit header.
-bool has_head(std::string_view bytes, Position begin, std::uint32_t seed) {
+// Returns the first valid commit header in `bytes`, which start at position `begin`.
+std::optional<Position> head_in(std::string_view bytes, Position begin, std::uint32_t seed) {
   std::array<char, commit_head_bytes> pattern;
   encode_commit_head({}, 0, pattern.data());
   // Every commit header begins with the same four magic bytes.
   const std::string_view magic(pattern.data(), 4);
   for (std::size_t at = bytes.find(magic); at != std::string_view::npos; at = bytes.find(magic, at + 1)) {
-    if (decode_commit_head(bytes.substr(at), Position(begin.value + at), seed)) return true;
+    const Position position(begin.value + at);
+    if (decode_commit_head(bytes.substr(at), position, seed)) return position;
   }
-  return false;
+  return std::nullopt;
 }
 
 // Reads the header of the segment with that index. Returns nullopt if the segment's name no longer exists,
@@ -77,10 +78,16 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volum
                    segment_path(volume, 0));
     }
     const std::uint64_t first = first_of(found->second);
-    SHOAL_TRY(head, read_head(storage, journal, volume, first));
-    if (!head) continue;  // deleted since it was listed
+    auto head = read_head(storage, journal, volume, first);
+    // The header is needed only for the segments' size, since each commit's checksums cover its place.
+    if (!head && head.error().code == ErrorCode::refused) {
+      if (auto next = read_head(storage, journal, volume, first + 1); next && next.value())
+        head = std::move(next);
+    }
+    if (!head) return std::move(head).error();
+    if (!head.value()) continue;  // deleted since it was listed
     LogScan scan(storage, journal, volume);
-    scan.segment_bytes_ = head->bytes;
+    scan.segment_bytes_ = head.value()->bytes;
     const Position earliest(first * scan.segment_bytes_ + sector_bytes);
     scan.position_ = std::max(from, earliest);
     scan.synced_end_ = scan.position_;
@@ -117,6 +124,7 @@ Result<std::string_view> LogScan::bytes_at(std::uint64_t offset, std::size_t wan
     const std::span<char> capacity = std::span(window_).first(size).subspan(retained);
     SHOAL_TRY(read, segment_->read_at(offset + retained, capacity));
     window_used_ = retained + read;
+    is_truncated_ = read < capacity.size();
   }
   const std::size_t at = static_cast<std::size_t>(offset - window_at_);
   return std::string_view(window_.data() + at, std::min(wanted, window_used_ - at));
@@ -157,21 +165,42 @@ Result<bool> LogScan::is_cut_off() const {
   return !is_there(index()) || !is_there(index() + 1);
 }
 
-// Whether the segment has a commit header at or after offset `from`.
-Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
+// Returns the segment's first commit header between the offsets `from` and `end`.
+Result<std::optional<Position>> LogScan::first_head(std::uint64_t index, std::uint64_t from,
+                                                    std::uint64_t end) {
   auto opened = storage_.open(segment_path(volume_, index), Access::read);
-  if (!opened && opened.error().code == ErrorCode::not_found) return false;
+  if (!opened && opened.error().code == ErrorCode::not_found) return std::optional<Position>();
   if (!opened) return std::move(opened).error();
-  const std::uint64_t end = std::min(segment_bytes_, from + commit_bytes_limit + 2 * commit_head_bytes);
   const std::uint32_t seed = sum_seed(journal_, volume_, index);
   std::vector<char> bytes(window_bytes);
   // Reads overlap, so that a header that straddles the end of one read is complete at the start of the next.
   for (; from < end; from += bytes.size() - commit_head_bytes) {
     const std::uint64_t size = std::min<std::uint64_t>(bytes.size(), end - from);
     SHOAL_TRY(read, opened.value()->read_at(from, std::span(bytes).first(size)));
-    if (has_head({bytes.data(), read}, Position(index * segment_bytes_ + from), seed)) return true;
+    if (const auto head = head_in({bytes.data(), read}, Position(index * segment_bytes_ + from), seed))
+      return head;
   }
-  return false;
+  return std::optional<Position>();
+}
+
+// Whether a commit header follows offset `from` as closely as the next one would.
+Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
+  SHOAL_TRY(head, first_head(index, from,
+                             std::min(segment_bytes_, from + commit_bytes_limit + 2 * commit_head_bytes)));
+  return head.has_value();
+}
+
+Result<bool> LogScan::skip_damage() {
+  std::uint64_t from = offset() + 1;
+  for (std::uint64_t at = index();; ++at, from = sector_bytes) {
+    SHOAL_TRY(is_there, storage_.exists(segment_path(volume_, at)));
+    if (!is_there) return false;
+    SHOAL_TRY(head, first_head(at, from, segment_bytes_));
+    if (!head) continue;
+    SHOAL_TRYV(open_segment(at));
+    position_ = synced_end_ = *head;
+    return true;
+  }
 }
 
 // Whether writing to the segment has started.
@@ -242,6 +271,8 @@ Result<std::optional<ScannedCommit>> LogScan::advance(std::optional<Position> en
     if (!stands && end) return gone();
     if (!stands) break;
     if (end) return damaged();
+    // A segment has its full size before anything is written to it.
+    if (is_truncated_) return damaged();
     SHOAL_TRY(later, later_head_stands());
     if (!later) break;
     // The writer may have appended more since the first read, here or in the next segment, so the position is

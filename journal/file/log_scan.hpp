@@ -44,6 +44,9 @@ class LogScan {
   // damage.
   Result<std::optional<ScannedCommit>> next_whole();
 
+  // Moves to the next intact commit head after `next` has reported damage. Returns false if there is none.
+  Result<bool> skip_damage();
+
   // Discards the read buffer, so that the next read sees the file's current contents.
   void forget_window() { window_used_ = 0; }
 
@@ -72,6 +75,7 @@ class LogScan {
   Result<bool> later_head_stands();
   Result<bool> segment_stands(std::uint64_t index);
   Result<bool> head_stands(std::uint64_t index, std::uint64_t from);
+  Result<std::optional<Position>> first_head(std::uint64_t index, std::uint64_t from, std::uint64_t end);
   Error damaged() const;
   Error gone() const;
 
@@ -86,6 +90,7 @@ class LogScan {
   std::vector<char> window_;
   std::uint64_t window_at_ = 0;  // the window's offset in the segment
   std::size_t window_used_ = 0;
+  bool is_truncated_ = false;  // the file has ended within the last read
 };
 
 }  // namespace shoal::journal

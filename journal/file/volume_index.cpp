@@ -24,7 +24,10 @@ Result<void> VolumeIndex::take_in(const ScannedCommit& commit) {
     EpochSummary& summary = summary_of(*header);
     if (summary.last == summary.last_synced) in_last_commit_.push_back(&summary);
     if (summary.first.value == 0) summary.first = header->sequence;
+    if (summary.last.value == 0 || header->sequence.value != summary.last.value + 1)
+      summary.whole_from = header->sequence;
     summary.last = header->sequence;
+    summary.last_commit = commit.position;
     summary.is_closed = header->kind == RecordKind::closed;
     if (header->kind == RecordKind::checkpoint_begin) {
       summary.begun.push_back({header->sequence, commit.position});
@@ -49,10 +52,30 @@ Result<void> VolumeIndex::resume() {
 Result<void> VolumeIndex::scan_on() {
   SHOAL_TRYV(resume());
   for (;;) {
-    SHOAL_TRY(commit, scan_->next(std::nullopt));
-    if (!commit) return success();
-    SHOAL_TRYV(take_in(*commit));
+    auto commit = scan_->next(std::nullopt);
+    if (commit && !commit.value()) return success();
+    if (commit) {
+      SHOAL_TRYV(take_in(*commit.value()));
+      continue;
+    }
+    SHOAL_TRY(is_skipped,
+              commit.error().code == ErrorCode::refused ? scan_->skip_damage() : Result<bool>(false));
+    if (!is_skipped) return std::move(commit).error();
+    damage_.emplace_back(scan_->position(), std::move(commit).error());
   }
+}
+
+// A gap in the numbers shows that an epoch had records in the damage. If the epoch has neither a later record
+// nor a clean end, nothing shows that it had none.
+Result<void> VolumeIndex::check(const Claim& claim) const {
+  if (damage_.empty() || damage_.back().first <= claim.start) return success();
+  const EpochSummary* summary = find(claim.shard, claim.epoch);
+  const bool has_end =
+      summary != nullptr && (summary->is_closed || summary->last_commit >= damage_.back().first);
+  if (!has_end) return damage_.back().second;
+  const bool has_checkpoint = !summary->ended.empty() && summary->ended.back().begin >= summary->whole_from;
+  if (has_checkpoint || summary->whole_from == claim.first) return success();
+  return damage_.back().second;
 }
 
 // Returns true if there may be more to scan.
@@ -112,6 +135,7 @@ void VolumeIndex::forget() {
   in_last_commit_.clear();
   recent_.forget();
   epochs_.clear();
+  damage_.clear();
 }
 
 // A failed scan, for example at a segment that was just deleted, has no valid position, so the next scan

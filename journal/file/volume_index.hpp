@@ -30,6 +30,8 @@ struct CheckpointEnded {
 struct EpochSummary {
   Sequence first;
   Sequence last;
+  Sequence whole_from;   // no record is missing between this one and `last`
+  Position last_commit;  // the commit that contains `last`
   Sequence last_synced;  // zero if no record is known to be synced; later records are in `tail()`
   bool is_closed = false;
   std::vector<CheckpointBegun> begun;  // this list and the next are ordered oldest first
@@ -41,8 +43,12 @@ class VolumeIndex {
   VolumeIndex(Storage& storage, const JournalId& journal, Volume volume)
       : storage_(storage), journal_(journal), volume_(volume) {}
 
-  // Indexes what has been written since the last call. Fails like LogScan.
+  // Indexes what has been written since the last call. Fails like LogScan, but skips damage that intact
+  // commits follow.
   Result<void> refresh();
+  // Fails with `refused` if such damage may hold records that a recovery needs from the claim's epoch.
+  // Requires: `refresh` has succeeded.
+  Result<void> check(const Claim& claim) const;
 
   // Does about `bytes` of the next `refresh` in advance, rounded up to a whole commit. Returns false if
   // little is left, or on an error, which `refresh` will then report. Until that `refresh`, only the
@@ -52,6 +58,8 @@ class VolumeIndex {
   Result<bool> scan_some(std::uint64_t bytes);
   // Returns the claim's epoch as far as it is known to be synced. This needs no `refresh`.
   Link synced_part(const Claim& claim) const;
+  // Makes the next scan start over.
+  void forget();
   // Forgets the checkpoints in deleted segments. Returns false if the volume is gone or unreadable.
   bool trim();
   // Whether all commits before `position` are indexed.
@@ -75,7 +83,6 @@ class VolumeIndex {
   };
   using Epochs = std::unordered_map<Key, EpochSummary, KeyHash>;
 
-  void forget();
   Result<void> find_what_is_new();
   Result<void> resume();
   Result<void> scan_on();
@@ -92,6 +99,7 @@ class VolumeIndex {
   Position last_commit_;
   std::vector<EpochSummary*> in_last_commit_;  // the epochs that have unsynced records
   std::string tail_;
+  std::vector<std::pair<Position, Error>> damage_;  // where each skip ended, in order, and why it was needed
   // `scan_ahead` has failed since the last refresh. Retrying it would restart the scan endlessly.
   bool has_failed_ahead_ = false;
 };

@@ -83,6 +83,13 @@ struct KafkaAdmin::State {
                               const KafkaDeadline& deadline) const;
   Result<void> write(const std::string& topic, const std::string& key, std::string value,
                      const KafkaDeadline& deadline) const;
+  // Returns the settings of a usable topic, after making it sync if it has one replica.
+  Result<KafkaTopicSettings> prepare_settings(const std::string& topic, const FoundTopic& found,
+                                              const KafkaDeadline& deadline) const;
+  Result<void> write_to_catalog(const FoundTopic& found, const std::string& key, std::string value,
+                                const KafkaDeadline& deadline) const;
+  Result<FoundTopic> find_or_make_catalog(std::uint32_t replication_factor,
+                                          const KafkaDeadline& deadline) const;
   Result<void> add_to_catalog(const TopicRequest& request, KafkaJournalTopic& topic,
                               const KafkaDeadline& deadline) const;
 
@@ -148,6 +155,7 @@ Result<FoundTopic> KafkaAdmin::State::make(const std::string& topic, const Topic
   NewKafkaTopic wanted{topic, request.shards, request.replication_factor};
   for (const auto& [name, value] : new_topic_settings()) wanted.settings.emplace_back(name, value);
   if (wanted.replicas >= 3) wanted.settings.emplace_back("min.insync.replicas", "2");
+  if (wanted.replicas == 1) wanted.settings.emplace_back(flush_setting, "1");
   const auto created = create_topic(producer.get(), wanted, deadline);
   while (created) {
     SHOAL_TRY(found, find(topic, deadline));
@@ -172,6 +180,20 @@ Result<DescribedTopic> KafkaAdmin::State::settings(const std::string& topic,
   if (found) return std::move(found).value();
   return failure(found.error().code, fmt::format("topic {} (settings)", topic), found.error().detail.c_str(),
                  "DescribeConfigs");
+}
+
+// An operator's own value stays. If the change is not permitted, `warnings_of` says so.
+Result<KafkaTopicSettings> KafkaAdmin::State::prepare_settings(const std::string& topic,
+                                                               const FoundTopic& found,
+                                                               const KafkaDeadline& deadline) const {
+  SHOAL_TRY(described, settings(topic, deadline));
+  SHOAL_TRYV(check_topic_settings(topic, described.all));
+  if (found.replicas != 1 || !described.own.emplace(flush_setting, "1").second) return described.all;
+  const auto altered = alter_topic(producer.get(), topic, described.own, deadline);
+  if (altered) described.all[flush_setting] = "1";
+  if (!altered && is_without_answer(altered.error().code))
+    return failure(altered.error().code, "topic " + topic);
+  return described.all;
 }
 
 // --- Which journal it is --------------------------------------------------------------------------
@@ -276,29 +298,45 @@ Result<void> KafkaAdmin::State::write(const std::string& topic, const std::strin
   return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
 }
 
+Result<FoundTopic> KafkaAdmin::State::find_or_make_catalog(std::uint32_t replication_factor,
+                                                           const KafkaDeadline& deadline) const {
+  const std::string name = options.topic_prefix + catalog_type;
+  SHOAL_TRY(found, find(name, deadline));
+  if (found.partitions > 0) return found;
+  return make(name, {catalog_type, 1, replication_factor}, deadline);
+}
+
+Result<void> KafkaAdmin::State::write_to_catalog(const FoundTopic& found, const std::string& key,
+                                                 std::string value, const KafkaDeadline& deadline) const {
+  const std::string name = options.topic_prefix + catalog_type;
+  SHOAL_TRYV(ends_of(name, 0, 1, RD_KAFKA_OFFSET_END, deadline));  // waits for a leader
+  SHOAL_TRYV(prepare_settings(name, found, deadline));
+  return write(name, key, std::move(value), deadline);
+}
+
 // A host that may not create the catalog's topic runs without it, and warns.
 Result<void> KafkaAdmin::State::add_to_catalog(const TopicRequest& request, KafkaJournalTopic& topic,
                                                const KafkaDeadline& deadline) const {
-  const std::string name = options.topic_prefix + catalog_type;
-  SHOAL_TRY(found, find(name, deadline));
-  if (found.partitions == 0) {
-    const auto made = make(name, {catalog_type, 1, request.replication_factor}, deadline);
-    if (!made && made.error().code != ErrorCode::refused) return made.error();
-    if (!made) {
-      topic.warnings.push_back(
-          fmt::format("a starting host cannot notice if the log of type {} is lost or "
-                      "abandoned, because {}",
-                      request.type, made.error().message));
-      return success();
-    }
+  const auto found = find_or_make_catalog(request.replication_factor, deadline);
+  if (found) {
+    return write_to_catalog(found.value(), request.type,
+                            catalog_record(CatalogEntry{topic.journal, request.writer}), deadline);
   }
-  SHOAL_TRYV(ends_of(name, 0, 1, RD_KAFKA_OFFSET_END, deadline));  // waits for a leader
-  SHOAL_TRY(described, settings(name, deadline));
-  SHOAL_TRYV(check_topic_settings(name, described.all));
-  return write(name, request.type, catalog_record(CatalogEntry{topic.journal, request.writer}), deadline);
+  if (found.error().code != ErrorCode::refused) return found.error();
+  topic.warnings.push_back(
+      fmt::format("a starting host cannot notice if the log of type {} is lost or abandoned, because {}",
+                  request.type, found.error().message));
+  return success();
 }
 
-Result<KafkaCatalog> KafkaAdmin::catalog(milliseconds timeout) {
+Result<void> KafkaAdmin::write_note(const std::string& name, std::int64_t value,
+                                    std::uint32_t replication_factor, milliseconds timeout) {
+  const KafkaDeadline deadline(timeout);
+  SHOAL_TRY(found, state_->find_or_make_catalog(replication_factor, deadline));
+  return state_->write_to_catalog(found, name, note_record(value), deadline);
+}
+
+Result<KafkaCatalog> KafkaAdmin::catalog(milliseconds timeout, Notes* notes) {
   const KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + catalog_type;
   KafkaCatalog entries;
@@ -306,7 +344,8 @@ Result<KafkaCatalog> KafkaAdmin::catalog(milliseconds timeout) {
   if (found.partitions == 0) return entries;
   SHOAL_TRY(ends, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_END, deadline));
   if (ends.front() == 0) return entries;
-  const auto apply = [&entries](std::string_view key, std::string_view value) {
+  const auto apply = [&entries, notes](std::string_view key, std::string_view value) {
+    if (notes != nullptr) apply_note_record(*notes, std::string(key), value);
     apply_catalog_record(entries, std::string(key), value);
   };
   const std::lock_guard lock(state_->catalog_mutex);
@@ -347,11 +386,11 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
   if (found.partitions != request.shards) {
     return error(ErrorCode::refused,
                  "the journal topic {0} has {1} partitions, but type {2} has {3} shards: set "
-                 "types.{2}.shards, or use another journal.kafka_topic_prefix to start with empty states",
+                 "types.{2}.shards, or, if the topic is another service's, give this one its own "
+                 "journal.kafka_topic_prefix",
                  topic, found.partitions, request.writer.type_of(request.type), request.shards);
   }
-  SHOAL_TRY(settings, state_->settings(topic, deadline));
-  SHOAL_TRYV(check_topic_settings(topic, settings.all));
+  SHOAL_TRY(settings, state_->prepare_settings(topic, found, deadline));
   SHOAL_TRYV(state_->check_offsets(topic, request.shards, timeout));
   deadline = KafkaDeadline(timeout);
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
@@ -364,7 +403,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
     return error(ErrorCode::failed, "the journal topic {} does not retain what is written to it", topic);
   SHOAL_TRYV(check_writer(request.type, first->writer, request.writer, request.other_topics, "topic " + topic,
                           "journal.kafka_topic_prefix"));
-  KafkaJournalTopic prepared{first->head.journal, warnings_of(topic, settings.all, found.replicas)};
+  KafkaJournalTopic prepared{first->head.journal, warnings_of(topic, settings, found.replicas)};
   if (is_listed && !has_entry(entries, request.type, {prepared.journal, request.writer}))
     SHOAL_TRYV(state_->add_to_catalog(request, prepared, KafkaDeadline(timeout)));
   return prepared;

@@ -30,6 +30,10 @@ KafkaTopicSettings journal_topic_settings();
 // The settings that a journal topic is created with: those above, and limits on its segments.
 KafkaTopicSettings new_topic_settings();
 
+// With 1, a broker syncs each write before it acknowledges it. Only that lets a single replica survive a
+// power failure.
+inline constexpr const char* flush_setting = "flush.messages";
+
 // Returns the settings that are wrong, each with its required value.
 KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings);
 
@@ -95,8 +99,12 @@ class KafkaAdmin {
   // Returns nullopt if nothing has been written to the type's topic. Changes nothing.
   Result<std::optional<KafkaTopicIdentity>> identify(const std::string& type,
                                                      std::chrono::milliseconds timeout);
-  // The result is empty if the catalog's topic does not exist. Changes nothing.
-  Result<KafkaCatalog> catalog(std::chrono::milliseconds timeout);
+  // The result is empty if the catalog's topic does not exist. Also reads `notes`, unless that is null.
+  // Changes nothing.
+  Result<KafkaCatalog> catalog(std::chrono::milliseconds timeout, Notes* notes = nullptr);
+  // Creates the catalog's topic if it is missing. Fails with `refused` if the client lacks permission.
+  Result<void> write_note(const std::string& name, std::int64_t value, std::uint32_t replication_factor,
+                          std::chrono::milliseconds timeout);
   // Deletes the type's topic, waits until the brokers no longer list it, and removes it from the catalog.
   Result<void> remove(const std::string& type, std::chrono::milliseconds timeout);
 

@@ -75,10 +75,12 @@ std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicS
   std::vector<std::string> warnings;
   const std::string in_sync = setting_of(settings, "min.insync.replicas");
   if (replicas < 2) {
-    warnings.push_back(
-        fmt::format("the journal topic {} has one replica: losing its broker loses the committed state of "
-                    "durable entities",
-                    topic));
+    warnings.push_back(fmt::format(
+        "the journal topic {} has one replica: losing its broker loses the committed state of "
+        "durable entities{}",
+        topic,
+        setting_of(settings, flush_setting) == "1" ? ""
+                                                   : ", and so may a power failure: set flush.messages=1"));
   } else if (number_in(in_sync).value_or(0) < 2) {
     warnings.push_back(
         fmt::format("the journal topic {} has min.insync.replicas={} of {} replicas: a write that only one "

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <charconv>
 #include <cstring>
 #include <utility>
 
@@ -11,6 +12,7 @@ namespace shoal::journal {
 namespace {
 
 constexpr std::string_view catalog_magic = "SHKC";
+constexpr std::string_view note_magic = "SHKN";
 
 }  // namespace
 
@@ -29,6 +31,16 @@ void apply_catalog_record(KafkaCatalog& catalog, const std::string& key, std::st
   std::memcpy(entry.journal.data(), value.data(), entry.journal.size());
   entry.writer = writer_in(value.substr(entry.journal.size()));
   catalog[key] = std::move(entry);
+}
+
+std::string note_record(std::int64_t value) { return fmt::format("{}{}", note_magic, value); }
+
+void apply_note_record(Notes& notes, const std::string& key, std::string_view value) {
+  if (!value.starts_with(note_magic)) return;
+  std::int64_t number = 0;
+  const char* const end = value.data() + value.size();
+  const auto read = std::from_chars(value.data() + note_magic.size(), end, number);
+  if (read.ec == std::errc{} && read.ptr == end) notes[key] = number;
 }
 
 bool has_entry(const KafkaCatalog& catalog, const std::string& type, CatalogEntry entry) {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "journal/ids.hpp"
+#include "journal/notes.hpp"
 #include "journal/writer.hpp"
 #include "shoal/base/result.hpp"
 
@@ -29,6 +30,9 @@ using KafkaCatalog = std::map<std::string, CatalogEntry>;
 std::string catalog_record(const std::optional<CatalogEntry>& entry);
 // Applies a Kafka record of the catalog's topic. Another program's record is ignored.
 void apply_catalog_record(KafkaCatalog& catalog, const std::string& key, std::string_view value);
+// The same two functions for the journal's notes, which share the topic.
+std::string note_record(std::int64_t value);
+void apply_note_record(Notes& notes, const std::string& key, std::string_view value);
 // Whether the catalog has this entry already, no matter which host has written it.
 bool has_entry(const KafkaCatalog& catalog, const std::string& type, CatalogEntry entry);
 

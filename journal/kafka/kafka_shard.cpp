@@ -103,9 +103,13 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
   if (const Offset known_end = shared_.known_ends[shard_]; offset < known_end) {
     return refuse(ClaimRefusal::damaged,
                   fmt::format("its claim is at offset {} of its topic, which this host has already read up "
-                              "to {}: the topic was recreated or has lost acknowledged writes; stop all "
-                              "hosts of this journal, then restart them to continue with the remaining data",
-                              offset.value, known_end.value));
+                              "to {}: the topic was recreated or has lost acknowledged writes: {}",
+                              offset.value, known_end.value, ways_out_of_loss(request_.type)));
+  }
+  if (LogMemory* memory = shared_.options.memory) {
+    auto extent = memory->admit(request_.type, request_.shard, journal_, Sequence(chain_.next().value - 1));
+    if (!extent) return refuse(ClaimRefusal::damaged, extent.error().message);
+    extent_ = std::move(extent).value();
   }
   own();
 }
@@ -261,6 +265,7 @@ void KafkaShard::commit_front() {
   const Message front = std::move(in_flight_.front());
   in_flight_.pop_front();
   committed_ = Sequence(front.head.first.value + front.head.count - 1);
+  if (extent_) extent_->store(committed_.value, std::memory_order_relaxed);
   auto* const last = shared_.outcomes.empty() ? nullptr : std::get_if<Committed>(&shared_.outcomes.back());
   if (last != nullptr && last->shard == shard_ && last->epoch == epoch_) {
     last->through = committed_;

@@ -26,6 +26,7 @@
 #include "journal/kafka/kafka_topic.hpp"
 #include "journal/kafka/offset_rule.hpp"
 #include "journal/lane_log.hpp"
+#include "journal/log_memory.hpp"
 
 namespace shoal::journal {
 
@@ -52,6 +53,8 @@ struct KafkaLogOptions {
   std::function<bool()> are_ends_current = [] { return false; };
   // If set, this returns the sequence number at which a log begins that has never been claimed.
   std::function<Sequence(LogShard)> first_of{};
+  // If set, a claim is refused unless this admits its log. It must outlive the KafkaLog.
+  LogMemory* memory = nullptr;
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message
@@ -219,6 +222,7 @@ class KafkaShard {
   Sequence next_;
   Sequence submitted_;
   Sequence committed_;
+  LogMemory::Extent extent_;  // may be null
   std::string filling_;
   std::uint32_t filling_count_ = 0;
   KafkaMarks filling_marks_;

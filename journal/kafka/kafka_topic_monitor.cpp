@@ -69,7 +69,7 @@ std::string KafkaTopicMonitor::issue() const {
   const std::lock_guard lock(mutex_);
   std::string text;
   for (const auto& [type, topic] : topics_) {
-    if (!topic.issue.empty()) text += (text.empty() ? "" : "; ") + topic.issue;
+    if (text.find(topic.issue) == std::string::npos) text += (text.empty() ? "" : "; ") + topic.issue;
   }
   return text.empty() ? unanswered_ : text;
 }
@@ -183,7 +183,15 @@ void KafkaTopicMonitor::begin_preparation(const Topic& topic) {
   preparations_[topic.request.type] = std::async(std::launch::async, [this, topic] { prepare(topic); });
 }
 
+Result<void> KafkaTopicMonitor::admit() {
+  const std::lock_guard lock(admit_mutex_);
+  if (!is_admitted_) SHOAL_TRYV(options_.admit(*admin_, options_.timeout));
+  is_admitted_ = true;
+  return success();
+}
+
 void KafkaTopicMonitor::prepare(const Topic& topic) {
+  if (const Result<void> admitted = admit(); !admitted) return set_issue(topic, admitted);
   const auto outcome = admin_->prepare(topic.request, options_.timeout);
   if (!outcome) return set_issue(topic, outcome.error());
   for (const std::string& warning : outcome.value().warnings) {

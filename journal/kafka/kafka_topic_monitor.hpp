@@ -45,6 +45,9 @@ class KafkaTopicMonitor {
     // The pause between two requests for the end offsets of the watched shards. It is up to ten times as
     // long if they are many.
     std::chrono::milliseconds ask_ends_after{200};
+    // If set, no topic is created or changed until this has succeeded once. It runs on one of the monitor's
+    // threads, and its error is the topics' issue.
+    std::function<Result<void>(KafkaAdmin&, std::chrono::milliseconds timeout)> admit{};
   };
 
   // Starts the monitor's thread, without waiting for a broker. [control]
@@ -101,6 +104,7 @@ class KafkaTopicMonitor {
   void ask_ends();
   void wake_all();
   void begin_preparation(const Topic& topic);
+  Result<void> admit();
   void prepare(const Topic& topic);
   void check(const Topic& topic);
   void check_settings(const Topic& topic);
@@ -110,6 +114,8 @@ class KafkaTopicMonitor {
   std::unique_ptr<KafkaAdmin> admin_;
   std::vector<std::function<void()>> wakes_;
   std::vector<std::function<void(const LogShard&)>> cuts_;
+  std::mutex admit_mutex_;  // guards `is_admitted_`
+  bool is_admitted_ = !options_.admit;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::string, Topic> topics_;

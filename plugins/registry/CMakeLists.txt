@@ -11,5 +11,5 @@ add_subdirectory(codecs)
 
 shoal_add_module(registry
   SOURCES framing.cpp json_rules.cpp json_schema.cpp key_fields.cpp registered_schema.cpp registry.cpp
-          registry_api.cpp rest_client.cpp schema_cache.cpp settings.cpp sink_schema.cpp
+          registry_api.cpp response_store.cpp rest_client.cpp schema_cache.cpp settings.cpp sink_schema.cpp
   LINKS registry_codecs shoal::json CURL::libcurl)

@@ -23,11 +23,12 @@ Settings valid_settings(const Config& config) {
 
 // What all threads of a generation share.
 struct Registry {
-  explicit Registry(const Config& config) : settings(valid_settings(config)) {}
+  explicit Registry(const Config& config)
+      : settings(valid_settings(config)), client(settings, config.host().cache_directory()) {}
   ~Registry() { client.cancel(); }
 
   const Settings settings;
-  RestClient client{settings};
+  RestClient client;
   RegistryApi api{client};
   SchemaCache cache{[this](SchemaId id) { return api.compile(api.by_id(id)); }, settings.unknown_schemas};
 };

@@ -149,7 +149,8 @@ class Transfer {
 }  // namespace
 
 // libcurl must stay mapped when the module is unloaded, because its resolver threads may outlive a request.
-RestClient::RestClient(const Settings& settings) : settings_(settings), urls_(settings.urls()) {
+RestClient::RestClient(const Settings& settings, const std::filesystem::path& directory)
+    : settings_(settings), urls_(settings.urls()), store_(directory) {
   if (void* library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_NOLOAD | RTLD_NODELETE)) dlclose(library);
   if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
     throw std::runtime_error("cannot initialize libcurl");
@@ -157,7 +158,24 @@ RestClient::RestClient(const Settings& settings) : settings_(settings), urls_(se
 
 RestClient::~RestClient() { curl_global_cleanup(); }
 
+// An id that was missing may exist by now. A schema that was missing was registered next, which is stored
+// too.
 RestResponse RestClient::send(const std::string& path, std::string_view body) {
+  using Kind = RestResponse::Kind;
+  const std::string request = settings_.url + ' ' + path + ' ' + std::string(body) + '\n';
+  try {
+    RestResponse response = fetch(path, body);
+    if (response.kind == Kind::ok) store_.put(request, response.text);
+    if (response.kind == Kind::not_found && !body.empty()) store_.put(request, "");
+    return response;
+  } catch (const Retry&) {
+    std::optional<std::string> stored = store_.find(request);
+    if (!stored || is_cancelled_) throw;
+    return {stored->empty() ? Kind::not_found : Kind::ok, std::move(*stored)};
+  }
+}
+
+RestResponse RestClient::fetch(const std::string& path, std::string_view body) {
   std::optional<RestResponse> not_found;
   std::string failures;
   for (std::size_t tried = 0, first = preferred_url_; tried < urls_.size(); ++tried) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "rate_limit.hpp"
+#include "response_store.hpp"
 #include "settings.hpp"
 
 namespace shoal::registry {
@@ -28,17 +29,20 @@ struct RestResponse {
 
 class RestClient {
  public:
-  // Requires: the settings are valid, and outlive this object.
-  explicit RestClient(const Settings& settings);
+  // Requires: the settings are valid, and outlive this object. Responses are stored in `directory`, unless it
+  // is empty.
+  RestClient(const Settings& settings, const std::filesystem::path& directory);
   ~RestClient();
 
-  // Sends GET, or POST if there is a body. Blocks for up to `timeout` per URL. Throws Retry if no URL
-  // gives a definite answer. The result is `not_found` only after all URLs have been tried.
+  // Sends GET, or POST if there is a body. Blocks for up to `timeout` per URL. If no URL gives a
+  // definite answer, it returns the stored one, or throws Retry. The result is `not_found` only after all
+  // URLs have been tried.
   RestResponse send(const std::string& path, std::string_view body = {});
   // Makes current and future requests fail within about a second.
   void cancel();
 
  private:
+  RestResponse fetch(const std::string& path, std::string_view body);
   void throttle();
 
   const Settings& settings_;
@@ -48,6 +52,7 @@ class RestClient {
   std::mutex mutex_;
   std::condition_variable cancelled_;
   RateLimit rate_limit_;
+  ResponseStore store_;
 };
 
 // Percent-encodes a segment of a path.

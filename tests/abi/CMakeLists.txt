@@ -10,7 +10,7 @@ target_compile_definitions(abi_layout_test PRIVATE
 # The C11 module, and the same one claiming other ABI numbers than the headers'.
 shoal_add_module(abi_plain SOURCES plain_module.c)
 shoal_add_module(abi_plain_newer SOURCES plain_module.c)
-target_compile_definitions(abi_plain_newer PRIVATE SHOAL_TESTS_MODULE_ABI=2)
+target_compile_definitions(abi_plain_newer PRIVATE SHOAL_TESTS_MODULE_ABI=99)
 shoal_add_module(abi_plain_zero SOURCES plain_module.c)
 target_compile_definitions(abi_plain_zero PRIVATE SHOAL_TESTS_MODULE_ABI=0)
 

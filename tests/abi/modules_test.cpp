@@ -264,7 +264,7 @@ TEST_P(AbiNumber, OfAnotherKindIsRefusedByName) {
   const std::string& message = generation.error().message;
   EXPECT_NE(message.find(module_path(name).string()), std::string::npos) << message;
   EXPECT_NE(message.find(said), std::string::npos) << message;
-  EXPECT_NE(message.find("revision 1"), std::string::npos) << "the host's own number is missing: " << message;
+  EXPECT_NE(message.find("revision 2"), std::string::npos) << "the host's own number is missing: " << message;
   EXPECT_EQ(registry_->find_type("plain"), nullptr);
   EXPECT_TRUE(registry_->list().empty());
 
@@ -277,7 +277,7 @@ TEST_P(AbiNumber, OfAnotherKindIsRefusedByName) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, AbiNumber,
-                         testing::Values(std::pair("abi_plain_newer", "revision 2"),
+                         testing::Values(std::pair("abi_plain_newer", "revision 99"),
                                          std::pair("abi_plain_zero", "revision 0")),
                          [](const auto& instance) { return std::string(instance.param.first); });
 

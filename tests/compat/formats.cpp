@@ -19,7 +19,6 @@
 #include "host/features/dead_letters/retained_wire.hpp"
 #include "host/features/diagnostics/overview/report_wire.hpp"
 #include "host/http/member_wire.hpp"
-#include "host/sources/input_times.hpp"
 #include "journal/file/sector.hpp"
 #include "journal/kafka/kafka_catalog.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -93,15 +92,22 @@ void print_records() {
     encode({{journal::TypeNumber(4), ShardId(5)}, Epoch(6), Sequence(7), kind_of(body)}, body, bytes.data());
     return bytes;
   };
-  each_kind<RecordBody>(
-      "record",
-      {TurnRecord{"a", 12, 3, events, effects}, States{states, effects}, Snapshot{states[0], "1.2.3"},
-       CheckpointBegin{}, CheckpointPart{progress, pending, reminders, answers, asks, tells, letters},
-       CheckpointEnd{Sequence(50)}, Renew{effects.emits_done}, Closed{}, EntitiesStarted{entities},
-       EntitiesStopped{entities}, Crashes{"crashes", "trace"},
-       Producer{"producer", Sequence{300}, Sequence{200}, "journal"}, ChangeTimes{times},
-       Watermarks{2, 3, 4, 5}},
-      read, write);
+  std::vector<RecordBody> kinds{TurnRecord{"a", 12, 3, events, effects},
+                                States{states, effects},
+                                Snapshot{states[0], "1.2.3"},
+                                CheckpointBegin{},
+                                CheckpointPart{progress, pending, reminders, answers, asks, tells, letters},
+                                CheckpointEnd{Sequence(50)},
+                                Renew{effects.emits_done},
+                                Closed{},
+                                EntitiesStarted{entities},
+                                EntitiesStopped{entities},
+                                Crashes{"crashes", "trace"},
+                                Producer{"producer", Sequence{300}, Sequence{200}, "journal"},
+                                ChangeTimes{times},
+                                Watermarks{2, 3, 4, 5}};
+  if (cluster::active_version() >= 2) kinds.emplace_back(Fragment{40, "piece"});
+  each_kind("record", kinds, read, write);
   std::string message = std::string(kafka_head_bytes, '\0') + write(CheckpointBegin{});
   seal_kafka_message({KafkaMessageKind::records,
                       {},
@@ -344,10 +350,6 @@ void print_lanes() {
   crash.entity = "id";
   print("crash", encode_crash(crash));
   print("crash.trace", TraceNote{true, crash, false, {{3, true}}}.encode());
-  sources::InputTimes times;
-  times.track("topic/1", true);
-  times.set_own("topic/1", 2);
-  print("input-times", times.encode_own());
 }
 
 // These are opaque to the records and envelopes that hold them.

@@ -17,6 +17,10 @@ def abi_in(include):
     return revision, {(name, tuple(re.findall(r"\w+|\S", text))) for name, text in code.items()}
 
 
+# Calls between members that are no longer made or answered. docs/operations/compatibility.md has the effect.
+RETIRED = {"input-times"}
+
+
 class Releases(unittest.TestCase):
     def hosts_with(self, *archives):
         for release in samples.supported_releases():
@@ -29,7 +33,7 @@ class Releases(unittest.TestCase):
         for release in samples.supported_releases():
             frozen = json.loads((release / "formats.json").read_bytes())
             written = samples.formats(samples.version_of(release))
-            changed = sorted({name for name, _ in frozen.items() ^ written.items()})
+            changed = sorted({name for name, _ in frozen.items() ^ written.items()} - RETIRED)
             self.assertEqual([], changed, f"these differ from {release.name}: see tests/compat/README.md")
 
     def test_a_host_continues_with_its_data_directory(self):
@@ -44,6 +48,14 @@ class Releases(unittest.TestCase):
         for host in self.hosts_with("export"):
             host.journal("import", "--from", host.folder / "export")
             host.check()
+
+    def test_an_import_without_the_application_keeps_the_cluster_version(self):
+        for release in samples.supported_releases():
+            with SampleHost(release, samples.APPLICATION) as host:
+                samples.unpack(release, "export", host)
+                host.journal("import", "--from", host.folder / "export", "--without-application")
+                application = json.loads(host.start_ready().get("/v1/application")[1])
+                self.assertEqual(int(samples.version_of(release)), application["cluster_version"])
 
     def test_the_abi_does_not_change_without_a_revision(self):
         revision, headers = abi_in(samples.ROOT / "sdk/include")

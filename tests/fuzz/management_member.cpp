@@ -4,9 +4,9 @@
 #include <string>
 
 #include "host/api/types.hpp"
+#include "host/features/expiry/input_horizon.hpp"
 #include "host/http/member_wire.hpp"
 #include "host/http/router.hpp"
-#include "host/sources/input_times.hpp"
 #include "target.hpp"
 #include "tests/unit/host/http/fake_coordinator.hpp"
 #include "tests/unit/host/http/fake_host.hpp"
@@ -33,18 +33,14 @@ void serve(const MemberRequest& request) {
   require(host.loaded_path.empty() && host.fake_cluster.changed_node.empty(), "a member changes no host");
 }
 
-void merge_input_times(const std::string& report) {
-  sources::InputTimes times;
-  times.track("t/0", true);
-  times.track("t/1", false);
-  times.set_own("t/0", 7);
-  times.merge(report);
-  require(times.encode_own() == "t/0 7\n", "a report changes no partition that is read here");
-  require(times.earliest_ms() >= 0, "an input time is not negative");
+void merge_input_report(const std::string& text) {
+  control::InputHorizon horizon;
+  for (std::int64_t ms = 0; ms < 5; ++ms) horizon.add(control::decode_input_report(text), {"t"}, {ms, ms});
+  require(horizon.unix_ms() >= 0, "a horizon is not negative");
 }
 
 void merge(const MemberAnswer& answer) {
-  merge_input_times(answer.body);
+  merge_input_report(answer.body);
   FakeHost host;
   host.fake_shards.table_result = ShardTable{{}, {{"t", 0, host.fake_shards.add_member("a", answer)}}, {}};
   Router routes(host.routes, {});

@@ -2,6 +2,7 @@
 // read is written so that it reads back the same. Method: read, pack, write, twice.
 #include <string>
 
+#include "host/engine/remote/section_pieces.hpp"
 #include "host/engine/remote/wire.hpp"
 #include "tests/fuzz/target.hpp"
 
@@ -36,6 +37,10 @@ std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
 }  // namespace
 
 void run(std::string_view input) {
+  lanes::SectionJoiner joiner;
+  for (const std::string_view piece : {input.substr(0, input.size() / 2), input.substr(input.size() / 2)}) {
+    if (lanes::SectionJoiner::is_piece(piece)) static_cast<void>(joiner.add({}, piece));
+  }
   lanes::Hosts hosts(1);
   const std::string once = rewritten(input, hosts);
   require(rewritten(once, hosts) == once, "a section reads back as it was written");

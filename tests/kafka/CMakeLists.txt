@@ -154,7 +154,7 @@ shoal_kafka_test(entity_ids_more TIMEOUT 900 COMMAND test_entity_ids.py MoreIds)
 set_property(TEST kafka.entity_ids kafka.entity_ids_more PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_TRIPS_MODULES=$<TARGET_FILE_DIR:trips_fixed>
              SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
-shoal_kafka_test(letter_commands GATE TIMEOUT 600 COMMAND test_letter_commands.py Commands)
+shoal_kafka_test(letter_commands GATE TIMEOUT 600 COMMAND test_letter_commands.py Commands NothingIsForgotten)
 shoal_kafka_test(letter_faults TIMEOUT 900 COMMAND test_letter_commands.py Faults)
 set_property(TEST kafka.letter_commands kafka.letter_faults PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ENTRIES_MODULE=$<TARGET_FILE:entries>)
@@ -204,6 +204,7 @@ set_property(TEST kafka.held_watermarks PROPERTY ENVIRONMENT
 shoal_kafka_test(journal TIMEOUT 1200)
 shoal_kafka_test(journal_catalog TIMEOUT 600)
 shoal_kafka_test(journal_leader TIMEOUT 600)
+shoal_kafka_test(journal_memory GATE TIMEOUT 600)
 shoal_kafka_test(journal_positions TIMEOUT 300)
 shoal_kafka_test(journal_start TIMEOUT 600)
 shoal_kafka_test(journal_year TIMEOUT 1800)

@@ -1,6 +1,7 @@
 // The module "entries". An entity lists the numbers of its entries, and refuses those at or above its limit,
 // which is 0 at first. An entry with a receiver is passed on to that book as a tell. An entry with an
-// obstacle is retried while that file exists. A relay asks a book to check each entry.
+// obstacle is retried while that file exists. A book with a negative limit stashes its entries. A relay
+// asks a book to check each entry.
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -18,7 +19,8 @@ struct Entry {
   std::int64_t number = 0;
   std::optional<std::string> to;
   std::optional<std::string> obstacle{};
-  SHOAL_FIELDS(Entry, number, to, obstacle)
+  std::optional<std::int64_t> times{};  // the receiver gets so many consecutive numbers
+  SHOAL_FIELDS(Entry, number, to, obstacle, times)
 };
 struct Check {
   std::int64_t number = 0;
@@ -36,13 +38,19 @@ struct Book {
 
   void on(shoal::Context& ctx, const Entry& entry) {
     if (entry.obstacle && std::filesystem::exists(*entry.obstacle)) throw shoal::Retry("obstructed");
-    if (entry.to) return ctx.tell({"book", *entry.to}, "entry", Entry{entry.number, {}});
+    if (entry.to) {
+      for (std::int64_t more = 0; more < entry.times.value_or(1); ++more)
+        ctx.tell({"book", *entry.to}, "entry", Entry{entry.number + more, {}});
+      return;
+    }
+    if (limit < 0) return ctx.stash();
     if (entry.number < limit) return numbers.push_back(entry.number);
     ctx.dead_letter("entry " + std::to_string(entry.number) + " of " + std::string(ctx.id()) +
                     " is too high");
   }
   void on(shoal::Context& ctx, const Allow& allow) {
     limit = allow.limit;
+    ctx.unstash();
     ctx.reply(numbers);
   }
   void on(shoal::Context& ctx, const Check& check) {

@@ -6,6 +6,7 @@ import collections
 import json
 import pathlib
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -13,7 +14,7 @@ import tempfile
 import time
 import unittest
 
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, Producer, TopicPartition
 
 import java_group
 import requirements
@@ -202,6 +203,27 @@ class ExactlyOnce(ExactlyOnceCase):
         self.proxy.let_go()
         self.finish(host)
 
+    def test_outputs_behind_a_hanging_transaction_are_reported_with_a_remedy(self):
+        self.begin("hanging")
+        settings = {"bootstrap.servers": self.bootstrap, "transaction.timeout.ms": 600_000}
+        other = Producer({**settings, "transactional.id": "hanging"})
+        other.init_transactions(60)
+        other.begin_transaction()
+        other.produce("hanging.out", b"never committed", b"other", partition=0)
+        self.assertEqual(0, other.flush(60))
+        host = self.enterContext(Host(self.tables(), progress_warning="1s")).start_ready()
+        self.send()
+
+        def remedy():
+            return re.search(r"BROKER (abort .*? \d+)'", " ".join(host.shoal("why")[1].split()))
+
+        words = host.wait(remedy, "`shoal why` names the partition", every=0.5)[1].split()
+        tool = java_group.java("org.apache.kafka.tools.TransactionsCommand", "--bootstrap-server")
+        subprocess.run([*tool, self.bootstrap, *words], check=True, timeout=180)
+        self.check_outputs(host)
+        host.wait(lambda: host.shoal("why")[0] == 0, "the warning ends", every=0.5)
+        self.finish(host)
+
     def test_a_stop_commits_the_last_outputs(self):
         self.begin("stop")
         tables = self.tables()
@@ -334,6 +356,7 @@ class ExactlyOnce(ExactlyOnceCase):
         self.assertEqual(0, host.stop())
         shutil.rmtree(journal)
         backup.rename(journal)
+        self.assertEqual(0, host.run_with_configuration("journal", "accept", "--yes")[0])
         self.wait_unhealthy(host.start(), "restored from a backup")
         add(50)
         host.kill()

@@ -200,6 +200,18 @@ class Forwarding(RoundsCase):
             self.host.wait(lambda: self.host.ask("tally", key, "close", {"closed": False})[0] == 200, "open")
             self.host.wait_equal([0], lambda: self.rounds_of(key), "the rounds")
 
+    def test_records_of_several_mebibytes_are_forwarded_between_hosts(self):
+        self.prepare(1, shards=4, partitioner="number")
+        self.start_cluster()
+        settings = {"bootstrap.servers": self.bootstrap, "compression.type": "zstd"}
+        producer = confluent_kafka.Producer({**settings, "message.max.bytes": 8 << 20})
+        for number, size in enumerate((5 << 20, 0)):
+            for key in "0123":
+                producer.produce(self.topic, json.dumps({"round": number, "filling": "x" * size}), key)
+        self.assertEqual(0, producer.flush(60))
+        for key in "0123":
+            self.host.wait_equal([0, 1], lambda: self.rounds_of(key), "the rounds")
+
     def test_records_of_a_mebibyte_in_the_file_log(self):
         self.prepare(1, shards=4, partitioner="number")
         self.check_largest_records(directory=self.enterContext(tempfile.TemporaryDirectory()))

@@ -17,6 +17,7 @@ import requirements  # noqa: E402
 import topics  # noqa: E402
 from broker import free_ports  # noqa: E402
 from cluster_hosts import PATIENT, Member  # noqa: E402
+from delete_records import delete_records  # noqa: E402
 from host_case import HostCase  # noqa: E402
 from shoal_host import SHOAL, Host  # noqa: E402
 
@@ -33,7 +34,7 @@ class LettersCase(HostCase):
         types = {name: {"durability": durability, "shards": 2} for name in TYPES}
         return {"modules": [{"path": os.environ["SHOAL_ENTRIES_MODULE"]}], "types": types}
 
-    def start(self, durability="state", token_file=None, flows=()):
+    def start(self, durability="state", token_file=None, flows=(), **node):
         """Each type has a source, and so a dead-letter topic, of its own."""
         names = (*TYPES, *flows)
         topics.create(self.bootstrap, {self.topic(name): 2 for name in names})
@@ -43,7 +44,7 @@ class LettersCase(HostCase):
             for name, topic in zip(names, map(self.topic, names))
         ]
         tables["types"].update({name: {"durability": durability, "workers": "partitions"} for name in flows})
-        node = {"management_auth": "token"} if token_file else {}
+        node |= {"management_auth": "token"} if token_file else {}
         tables["ingress"] = {"token_file": token_file} if token_file else {}
         self.host = self.enterContext(Host(tables, lanes=2, **node)).start()
         probe = "/readyz" if token_file else "/healthz"
@@ -70,6 +71,9 @@ class LettersCase(HostCase):
 
     def settle(self, *words, code=0):
         return {name: count for name, count in self.letters(*words, "--yes", code=code)[0].items() if count}
+
+    def wait_why(self, code):
+        self.host.wait(lambda: code in self.host.shoal("why")[1], f"`shoal why` reports {code}", every=0.2)
 
     def copy_letters(self, kind, changes=None):
         """Writes each dead letter again, to the other partition, with the changed headers."""
@@ -171,6 +175,79 @@ class Commands(LettersCase):
         self.assertEqual(0, self.pending())
 
 
+class NothingIsForgotten(LettersCase):
+    def start_without_kafka(self):
+        self.host = self.enterContext(Host(self.without_kafka(), progress_warning="1s")).start_ready()
+
+    def tell(self, times):
+        entry = {"number": 0, "to": "ann", "times": times}
+        self.assertEqual(204, self.host.ask("desk", "d", "entry", entry)[0])
+
+    def test_tells_wait_behind_a_full_stash(self):
+        self.start_without_kafka()
+        self.allow("ann", -1)
+        self.tell(20_000)
+        self.wait_why("tells_stashed")
+        self.host.wait_equal(20_000, lambda: len(self.allow("ann")), "the accepted entries")
+        self.assertEqual((list(range(20_000)), 0), (self.allow("ann"), self.pending()))
+
+    def test_tells_wait_behind_a_full_log_of_dead_letters(self):
+        self.start_without_kafka()
+        self.tell(1_500)
+        self.wait_why("dead_letters_full")
+        self.allow("ann")
+        self.settle("replay")
+        self.host.wait_equal(list(range(1_500)), lambda: sorted(self.allow("ann")), "the accepted entries")
+
+    def check_cycle(self, limit):
+        """A shard that is blocked by its own tells to `ann` still accepts the message that ends her wait."""
+        tables = self.without_kafka()
+        tables["types"]["book"]["shards"] = 1
+        self.host = self.enterContext(Host(tables)).start_ready()
+        self.allow("ann", limit)
+        for first in range(0, 180_000, 60_000):
+            self.host.ask("book", "bob", "entry", {"number": first, "to": "ann", "times": 60_000})
+        self.host.wait(lambda: self.host.ask("book", "ann", "allow", {"limit": ALL})[0] == 200, "a reply")
+
+    def test_a_cycle_behind_a_stash_can_be_released(self):
+        self.check_cycle(-1)
+
+    def test_a_cycle_behind_dead_letters_can_be_released(self):
+        self.check_cycle(0)
+        self.assertGreaterEqual(self.settle("replay")["replayed"], 1_000)
+
+    def test_pending_letters_are_reported_before_they_expire(self):
+        topics.create(self.bootstrap, {self.topic("book.dead-letters"): 2}, {"retention.ms": "200000"})
+        self.start()
+        self.send("book", b"ann", [1])
+        self.wait_why("dead_letters_expiring")
+
+    def test_a_truncated_letter_is_replayed_from_its_source(self):
+        topics.create(self.bootstrap, {self.topic("book.dead-letters"): 2}, {"max.message.bytes": "2000"})
+        self.start()
+        self.send("book", b"ann", [1], padding=random.Random(1).randbytes(9_000).hex())
+        self.wait_pending(1)
+        self.allow("ann")
+        self.assertEqual({"replayed": 1}, self.settle("replay"))
+        self.assertEqual([1], self.allow("ann"))
+
+    def test_a_forged_letter_runs_only_with_a_consent(self):
+        key = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "key"
+        key.touch(0o600)
+        key.write_text("k" * 64)
+        self.start(module_key_file=str(key))
+        self.send("desk", b"ann", [1], to="ann")
+        self.wait_pending(1)
+        self.copy_letters("desk", {"shoal-entity-type": "desk", "shoal-letter-id": "0000000000000002-1"})
+        self.wait_pending(2)
+        self.allow("ann")
+        self.host.ask("desk", "ann", "allow", {"limit": ALL})
+        self.assertEqual({"replayed": 1, "skipped": 1}, self.settle("replay", code=1))
+        self.assertEqual(["unsigned"], [one["obstacle"] for one in self.letters()[0]["causes"]])
+        self.assertEqual([], self.host.ask("desk", "ann", "allow", {"limit": ALL})[1])
+        self.assertEqual({"replayed": 1}, self.settle("replay", "--allow-unsigned"))
+
+
 class Faults(LettersCase):
     def obstructed_letter(self, durability):
         """Makes a dead letter, and returns the file that makes its replay retry."""
@@ -259,6 +336,8 @@ class Faults(LettersCase):
         self.copy_letters("book", {"shoal-message": "gone", "shoal-letter-id": "0000000000000002-1"})
         self.copy_letters("book", {"shoal-entity-type": "gone", "shoal-letter-id": "0000000000000002-2"})
         self.allow("ann")
+        source = self.topic("desk")
+        delete_records(self.bootstrap, source, topics.watermarks(self.bootstrap, source))
         self.assertEqual({"replayed": 1, "skipped": 3}, self.settle("replay", code=1))
         obstacles = {one["obstacle"] for one in self.letters()[0]["causes"]}
         self.assertEqual({"truncated", "unknown_message", "unknown_type"}, obstacles)

@@ -254,9 +254,9 @@ class SkipMore(SkipCase):
 
         *others, last = self.host.wait(stashes, "all tells are stashed")
         self.assertEqual(910, self.skip(["skip", "peer", *others]))
-        self.assertIn("no space for more dead letters", self.host.shoal("skip", "peer", last, "--yes")[2])
-        self.assertEqual(0, self.host.shoal("dead-letters", "discard", "--yes", seconds=300)[0])
         self.assertEqual(91, self.skip(["skip", "peer", last]))
+        listed = self.host.shoal("dead-letters", "list", "--format", "json", seconds=300)[1]
+        self.assertEqual(1_001, json.loads(listed)["pending"])
 
     def check_not_stored(self, policy, text, code):
         self.prepare(policy)

@@ -11,6 +11,8 @@ from clicks_case import BEGIN_MS, PARTITIONS, USERS, ClicksCase
 from delete_records import delete_records
 
 CLICKS = 3 * USERS
+LAST_ROUND_AT = datetime.datetime.fromtimestamp((BEGIN_MS + 2 * USERS) / 1000, datetime.timezone.utc)
+LAST_ROUND = LAST_ROUND_AT.isoformat(timespec="milliseconds")
 
 
 class SourceCommands(ClicksCase):
@@ -49,8 +51,7 @@ class SourceCommands(ClicksCase):
         self.assertIn("has no offset 999", self.refused(host, "seek", "clicks", "--to", "0=999", "--yes"))
         self.assertIn("--yes", self.refused(host, "seek", "clicks", "--to", "earliest"))
         self.assertEqual(0, host.source()["lag"])
-        last_round = datetime.datetime.fromtimestamp((BEGIN_MS + 2 * USERS) / 1000, datetime.timezone.utc)
-        self.do(host, "seek", "clicks", "--to", last_round.isoformat(timespec="milliseconds"), "--yes")
+        self.do(host, "seek", "clicks", "--to", LAST_ROUND, "--yes")
         host.kill()
         self.wait_paused(host.start(), 0)
         self.do(host, "resume", "clicks")
@@ -85,24 +86,20 @@ class SourceCommands(ClicksCase):
         self.wait_emitted(host, "users", 1)
         self.wait_ready(host)
 
-    def test_a_seek_says_if_a_restart_would_undo_it(self):
-        self.begin("undone")
-        for durability, keys, cause in (
-            ("none", {}, None),
-            ("none", {"start": "latest"}, "`start`"),
-            ("none", {"start_offsets": [self.topic("clicks") + "/0=0"]}, "`start_offsets`"),
-            ("none", {"start": "earliest", "offsets": "none"}, 'offsets = "none"'),
-            ("state", {"start": "earliest"}, None),
-        ):
-            with self.subTest(keys=keys, durability=durability):
-                tables = self.tables(durability)
+    def test_a_seek_outlasts_a_restart_wherever_the_source_starts(self):
+        for number, keys in enumerate(({}, {"start": "latest"}, {"start": "earliest", "offsets": "none"})):
+            with self.subTest(keys=keys):
+                self.begin(f"kept-{number}")
+                tables = self.tables()
                 tables["sources"][0].update(keys)
                 host = self.host(tables).start_ready()
                 self.do(host, "pause", "clicks")
-                seek = ("seek", "clicks", "--to", "earliest")
-                for shown in (host.shoal("source", *seek, seconds=120)[1], self.do(host, *seek, "--yes")):
-                    self.assertIn(cause or "PARTITION", shown)
-                    self.assertEqual(cause is not None, "the seek is lost" in shown, shown)
+                self.send("clicks", range(CLICKS))
+                self.do(host, "seek", "clicks", "--to", LAST_ROUND, "--yes")
+                self.assertEqual(0, host.stop())
+                self.wait_paused(host.start(), 0)
+                self.do(host, "resume", "clicks")
+                self.check_clicks(host, USERS, 1)
                 self.assertEqual(0, host.stop())
 
     def check_cluster(self, durability):

@@ -118,8 +118,9 @@ TEST_F(RefusedModules, WrongMagic) {
 }
 
 TEST_F(RefusedModules, NewerAbi) {
-  EXPECT_THAT(refusal(test_module("newer_abi")),
-              names(test_module("newer_abi"), "built for ABI revision 2, this host has revision 1: rebuild"));
+  EXPECT_THAT(
+      refusal(test_module("newer_abi")),
+      names(test_module("newer_abi"), "built for ABI revision 99, this host has revision 2: rebuild"));
 }
 
 TEST_F(RefusedModules, ShortTable) {

@@ -180,6 +180,15 @@ def check_dead_code(tree):
     return found
 
 
+def check_debug_format(tree):
+    """The debug format of fmt 9 aborts on text that is not UTF-8."""
+    return [
+        Violation("debug-format", path, number, "use detail::replace_unprintable: " + line.strip())
+        for path, text in tree.cpp().items()
+        for number, line in lines_matching(text, r"\{\w*:\?\}")
+    ]
+
+
 def check_names(tree):
     return [
         Violation("name", path, 1, "says nothing of its concept")
@@ -226,6 +235,7 @@ def check(tree):
         check_pure,
         check_leftovers,
         check_dead_code,
+        check_debug_format,
         check_names,
         check_goal,
         check_pragma,

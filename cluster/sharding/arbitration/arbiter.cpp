@@ -84,15 +84,8 @@ void Arbiter::enforce(const ClusterRecord& record, cluster::Ruling& ruling) {
 void Arbiter::judge_as_outsider(const Observation& log, cluster::Ruling& ruling) {
   const ClusterRecord& record = log.record;
   const bool is_renamed = !record.cluster.empty() && record.cluster != identity_.cluster;
-  if (is_renamed && record.cluster != identity_.renamed_from) {
-    return stop(
-        cluster::StopReason::join_refused,
-        fmt::format("cluster.name is '{}', but the journal belongs to cluster '{}': give this cluster its "
-                    "own journal.kafka_topic_prefix or journal.directory, or, to rename the cluster, stop "
-                    "all its hosts and set cluster.renamed_from = \"{}\"",
-                    identity_.cluster, record.cluster, record.cluster),
-        ruling);
-  }
+  if (const Result<void> own = check_cluster(record, {identity_.cluster, identity_.renamed_from}); !own)
+    return stop(cluster::StopReason::join_refused, own.error().message, ruling);
   if (is_renamed || record.is_standalone()) {
     if (!log.is_renewed()) return;
     return stop(

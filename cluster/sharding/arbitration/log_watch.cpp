@@ -74,4 +74,15 @@ std::string LogWatch::blocker() const {
       observation_->owner_text());
 }
 
+Result<void> check_cluster(const ClusterRecord& record, const ClusterName& own) {
+  if (record.cluster.empty() || record.cluster == own.name || record.cluster == own.renamed_from)
+    return success();
+  return error(
+      ErrorCode::refused,
+      "cluster.name is '{0}', but the journal belongs to cluster '{1}': give this cluster its own "
+      "journal.kafka_topic_prefix or journal.directory, or, to rename the cluster, stop all its hosts "
+      "and set cluster.renamed_from = \"{1}\"",
+      own.name, record.cluster);
+}
+
 }  // namespace shoal::sharding

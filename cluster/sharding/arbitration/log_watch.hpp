@@ -57,4 +57,7 @@ class LogWatch {
   std::int64_t next_read_ms_ = 0;
 };
 
+// Fails with `refused` if the record shows that the journal belongs to another cluster.
+Result<void> check_cluster(const ClusterRecord& record, const ClusterName& own);
+
 }  // namespace shoal::sharding

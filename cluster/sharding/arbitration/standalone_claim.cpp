@@ -23,6 +23,7 @@ void StandaloneClaim::log_claimed(Attempt, std::uint64_t, const std::vector<std:
     if (!record_.is_standalone()) record_.down(member.uid);
   }
   record_.writer = self_.uid;
+  record_.cluster = cluster_.name;
   record_.data_directory_id = data_directory_id_;
   record_.members = {self_};
   owes_record_ = true;
@@ -65,6 +66,10 @@ Result<void> StandaloneClaim::watch(std::int64_t now_ms, Outputs& outputs) {
                  log->owner_text());
   }
   if (log->is_free() || log->has_expired() || log->owner == self_.uid || is_restart) {
+    if (Result<void> own = check_cluster(found, cluster_); !own) {
+      state_ = State::ended;
+      return own;
+    }
     attempt_ = Attempt{attempt_.value + 1};
     outputs.log.push_back({LogCommand::Kind::claim, attempt_, {}});
     // The previous process of a restart may still be renewing.

@@ -22,8 +22,10 @@ namespace shoal::sharding {
 class StandaloneClaim {
  public:
   // A claim with the same `self.name` or `data_directory_id` is this host's own, and is taken over at once.
-  StandaloneClaim(ListedMember self, std::string data_directory_id)
-      : self_(std::move(self)), data_directory_id_(std::move(data_directory_id)) {}
+  StandaloneClaim(ListedMember self, std::string data_directory_id, ClusterName cluster)
+      : self_(std::move(self)),
+        data_directory_id_(std::move(data_directory_id)),
+        cluster_(std::move(cluster)) {}
 
   void log_read(const Result<LogContents>& read, std::int64_t now_ms) { watch_.take(read, now_ms); }
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
@@ -31,7 +33,8 @@ class StandaloneClaim {
   void log_lost(Attempt attempt, std::string why);
   // Frees the journal for the next host. Requires: all shards are closed.
   void close() { is_closing_ = true; }
-  // Fails with bad_config, once, if another host is using the journal.
+  // Fails with bad_config, once, if another host is using the journal, and with `refused` if the journal
+  // belongs to another cluster.
   Result<void> step(std::int64_t now_ms, Outputs& outputs);
 
   // Whether this host may open its shards. That stays so even if it loses the log, since their own logs
@@ -49,6 +52,7 @@ class StandaloneClaim {
 
   const ListedMember self_;
   const std::string data_directory_id_;
+  const ClusterName cluster_;
   State state_ = State::watching;
   LogWatch watch_;
   Attempt attempt_;

@@ -24,6 +24,11 @@ struct ListedMember {
   friend bool operator==(const ListedMember&, const ListedMember&) = default;
 };
 
+struct ClusterName {
+  std::string name{};
+  std::string renamed_from{};  // a former name, whose journal the cluster may take over
+};
+
 struct ClusterRecord {
   static constexpr std::size_t downed_max = 1'024;
 
@@ -38,7 +43,7 @@ struct ClusterRecord {
   bool is_standalone() const { return !data_directory_id.empty(); }
 
   Uid writer{};
-  std::string cluster{};  // the cluster's name; empty if only standalone hosts have used the journal
+  std::string cluster{};  // the cluster's name; empty if only standalone hosts of 0.1.0 have used the journal
   std::string data_directory_id{};  // set if the writer is a standalone host
   // The hosts that may be running shards, including downed ones until their leases have expired. The list is
   // empty after the last host has stopped in order.

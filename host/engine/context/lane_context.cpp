@@ -10,9 +10,10 @@ LaneContext::LaneContext(LaneOptions given)
     : options(std::move(given)),
       counters(output_indexes),
       turn({&table.sinks, &outbox(), &outgoing(), &catalogue, options.record_bytes_max, options.random_seed,
-            options.host_number, options.hosts.get()}),
+            options.host_number, options.hosts.get(), nullptr, options.letter_secret}),
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
   shared_state.turn_watch.set_turn(turn);
+  shared_state.is_standalone = options.hosts == nullptr;
   shared_state.spans = options.spans;
   shared_state.tell_times = options.tell_times;
   shared_state.crashes = options.crashes;
@@ -40,6 +41,7 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   }
   made.remembers = plan.policy.remembers();
   made.expires = plan.policy.erase_after.has_value();
+  made.drops_letters = plan.policy.drops_letters;
   made.publish = plan.policy.publish;
   made.takes_events = plan.policy.durability == Durability::events;
   made.log = log.get();
@@ -49,6 +51,7 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   made.lease_ns = std::chrono::nanoseconds(options.lease).count();
   made.intervals = plan.policy.intervals;
   made.checkpoint_bytes = options.checkpoint_bytes;
+  made.turn_limit = options.turn_limit;
   made.stalled_bytes = options.stalled_bytes;
   made.tell_times = options.tell_times;
   made.requests = plan.policy.requests;

@@ -87,6 +87,7 @@ struct LaneOptions : OutputTable {
   OnPartitionEvent on_issue;
   // If null, the host has no formats.
   const modules::FormatTable* formats = nullptr;
+  std::string letter_secret;               // signs dead letters; empty for none
   DeadLetterLog* dead_letters = nullptr;   // may be null
   SpanQueue* spans = nullptr;              // null if tracing is off
   CrashBoard* crashes = nullptr;           // if null, crashes have no consequences
@@ -94,6 +95,7 @@ struct LaneOptions : OutputTable {
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
+  TurnLimit turn_limit;
   // The lane applies back-pressure when this much output waits for log commits.
   std::size_t held_bytes_max = 32 * 1024 * 1024;
   // It also does so when this much entity state waits for a working state store.
@@ -102,6 +104,8 @@ struct LaneOptions : OutputTable {
   std::size_t recovered_backlog_bytes_max = 64 * 1024 * 1024;
   // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
+  // No entity expires because of the time after this one, until ExpiryRun::set_horizon is called.
+  std::int64_t input_horizon_ms = INT64_MAX;
   LaneClock clock;
   // The initial and maximum delay before an unacknowledged tell is retransmitted.
   TellTimes tell_times;

@@ -74,7 +74,10 @@ LaneType& ShardTable::add_type(TypePlan plan) {
 bool ShardTable::is_prepared(const LaneType& type) const {
   const Generations& generations = type.memory->generations;
   const bool awaits_fallback = generations.has_fallback() && !generations.fallback().is_ready();
-  return shared_state_.are_sinks_open &&
+  // A turn that emits to such a sink is retried, unless it is an `on_stop`.
+  const bool retries_emits = type.plan.policy.durability != Durability::none && !generations.empty() &&
+                             !generations.old_type().behaviour.takes_stops();
+  return (shared_state_.are_sinks_open || (shared_state_.is_standalone && retries_emits)) &&
          (shared_state_.replicas == nullptr ||
           are_complete_for(*shared_state_.replicas, type.name->number)) &&
          (!type.plan.policy.needs_ready_module() || (generations.are_ready() && !awaits_fallback));

@@ -41,7 +41,8 @@ std::optional<BlockageName> parse_blockage_name(std::string_view text);
 
 struct Blockage {
   BlockageName name;
-  std::string cause;  // never contains a body
+  std::string cause;                // never contains a body
+  std::int64_t tells_since_ms = 0;  // for a stash with reliable tells: when it began, in Unix time
 };
 
 // The state of named work after a request to skip it.

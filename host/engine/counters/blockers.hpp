@@ -39,6 +39,8 @@ enum class Blocker : std::uint8_t {
   breaker_open,        // too many consecutive inputs have become dead letters (see CircuitBreaker)
   recovering,          // the shard does not own its log, or has not replayed it yet
   outputs_stalled,     // too many of the shard's emits wait for Kafka to accept them
+  letters_full,        // the shard's log is at its limit of dead letters without a topic
+  letters_overfull,    // the letters of replies have far exceeded that limit
   format_waiting,      // the source's format cannot convert the partition's next record yet
   crash_tracing,       // each turn is logged before it runs, so CrashRun runs it
   solo_turn,           // a traced turn is running alone
@@ -53,6 +55,7 @@ enum class Blocker : std::uint8_t {
   retries_full,        // much input waits for retried turns or unreadable states (see TurnRetries)
   tell_backlog_full,   // the shard is at its limit of unacknowledged tells
   tell_cycle,          // likewise, and its receivers are waiting for it in turn
+  tell_deadlock,       // likewise, and nothing has moved for a while
   retrying_asks_full,  // the shard is at its limit of retrying asks
   messages_deferred,   // earlier messages wait, and must not be overtaken
   tell_window_full,    // a receiver has many unacknowledged tells
@@ -147,6 +150,9 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::recovering, service | new_work | EnumSet<Work>{reply, stop_message}, Bottleneck::recovery},
       // Any turn may emit, and Kafka waits for no shard.
       {Blocker::outputs_stalled, new_work | EnumSet<Work>{reliable_tell}, Bottleneck::sink},
+      // These wait for an operator, and for no shard.
+      {Blocker::letters_full, {reliable_tell}},
+      {Blocker::letters_overfull, new_work | EnumSet<Work>{reliable_tell}},
       {Blocker::format_waiting, {record}},
       {Blocker::crash_tracing, {turn, timer, reminder}, Bottleneck::tracing},
       {Blocker::solo_turn, {activation, passivation, reset}},
@@ -165,6 +171,8 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::tell_backlog_full, new_work, Bottleneck::receiver},
       // A timer may unstash the tell that the cycle is waiting for.
       {Blocker::tell_cycle, new_work.without({timer}), Bottleneck::receiver},
+      // So may a message, or it may make room for dead letters. A cycle that moves keeps its back-pressure.
+      {Blocker::tell_deadlock, new_work.without({timer, message}), Bottleneck::receiver},
       // A service waits for no shard, so refusing reliable tells cannot cause a deadlock.
       {Blocker::retrying_asks_full, new_work | EnumSet<Work>{reliable_tell}, Bottleneck::receiver},
       {Blocker::messages_deferred, {message}},
@@ -202,13 +210,14 @@ inline constexpr Blockers suspension{Blocker::lease_expired, Blocker::preparing}
 inline constexpr Blockers crash_gate{Blocker::crash_hold, Blocker::crash_tracing};
 // These end when the shard's receivers catch up.
 inline constexpr Blockers backlog_limits{Blocker::tell_backlog_full, Blocker::tell_cycle,
-                                         Blocker::retrying_asks_full};
+                                         Blocker::tell_deadlock, Blocker::retrying_asks_full};
 // These end when the partition's records in flight finish.
 inline constexpr Blockers partition_limits{Blocker::in_flight_full, Blocker::retained_full};
 // These are intended, or have a health issue of their own, so their partition is not stalled.
 inline constexpr Blockers partition_pauses =
-    suspension | Blockers{Blocker::source_paused, Blocker::partition_failed, Blocker::partition_leaving,
-                          Blocker::crash_hold,    Blocker::breaker_open,     Blocker::unassigned,
-                          Blocker::retries_full,  Blocker::format_waiting,   Blocker::aligned};
+    suspension | Blockers{Blocker::source_paused,   Blocker::partition_failed, Blocker::partition_leaving,
+                          Blocker::crash_hold,      Blocker::breaker_open,     Blocker::unassigned,
+                          Blocker::retries_full,    Blocker::format_waiting,   Blocker::aligned,
+                          Blocker::letters_overfull};
 
 }  // namespace shoal::lanes

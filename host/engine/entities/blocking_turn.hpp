@@ -25,7 +25,7 @@
 
 namespace shoal::lanes {
 
-// JSON may take six times the 512 KiB of the largest durable state.
+// Suffices for a state of 512 KiB, whose JSON may be six times as large.
 inline constexpr std::size_t description_bytes_max = 4 * 1024 * 1024;
 
 class ReturnedTurns;

@@ -204,9 +204,10 @@ Result<EditDraft> EntityEdits::edit_durable(Turn& turn, const Edit& edit, const 
                     : load_inactive(constructor.get(), entity, stored, inactive));
   TemporaryObject result(type);
   SHOAL_TRY(draft, draft_state(constructor.get(), current.former, edit, options, result));
-  if (draft.state.bytes.size() > journal::record_bytes_max_default / 2)
-    return error(ErrorCode::refused, "the state has {} bytes, which exceeds 512 KiB",
-                 draft.state.bytes.size());
+  const LogAppender& log = needs_.context.journal->log();
+  if (draft.state.bytes.size() > log.state_bytes_max())
+    return error(ErrorCode::refused, "the state has {} bytes, which exceeds {}", draft.state.bytes.size(),
+                 log.describe_limit());
   if (!draft.applies) return draft;
   turn.entity().type = &type;
   SHOAL_TRYV(needs_.context.journal->state_edited(turn, edit.id, result.slot().slot, current.durable));

@@ -8,12 +8,6 @@
 
 namespace shoal::lanes {
 
-namespace {
-
-constexpr std::size_t snapshot_bytes_max = journal::record_bytes_max_default / 2;
-
-}  // namespace
-
 bool EntitySnapshots::is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const {
   const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   return (attachment == nullptr || attachment->returned == nullptr) && states_.ledger().is_in_store(id, hash);
@@ -75,8 +69,7 @@ bool EntitySnapshots::is_changed(const Turn& turn, const Entity& entity) {
     return !turn.durable()->events().empty() || turn.durable()->has_failed();
   const modules::Behaviour& behaviour = context_.type_of(entity).behaviour;
   snapshot_.clear();
-  if (behaviour.save(ShardEntities::slot(entity), snapshot_bytes_max, snapshot_) != SHOAL_STATUS_OK)
-    return true;
+  if (behaviour.save(ShardEntities::slot(entity), SIZE_MAX, snapshot_) != SHOAL_STATUS_OK) return true;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
   return ShardEntities::durable(entity).differs_from(state_hash(bytes, behaviour.state_version()));
 }
@@ -122,6 +115,7 @@ std::size_t EntitySnapshots::append_active(const Entity& entity, Target target) 
 }
 
 void EntitySnapshots::append(const journal::StoredState& state) {
+  const std::size_t snapshot_bytes_max = context_.journal->log().snapshot_bytes_max();
   if (state.bytes.size() > snapshot_bytes_max) {
     return unrecovered_.cannot_checkpoint(
         state.entity,

@@ -48,6 +48,8 @@ void InputSkips::find(std::size_t limit, std::vector<Blockage>& found) const {
     if (attachment == nullptr || attachment->stash.empty()) continue;
     found.push_back({{BlockageName::Kind::stash, context.id, attachment->stash.back().stamp(), id},
                      describe_stash(context, *attachment)});
+    if (attachment->stash.front()->is_for<TellWindow>() || attachment->stash.back()->is_for<TellWindow>())
+      found.back().tells_since_ms = static_cast<std::int64_t>(first / 1'000);
   }
 }
 

@@ -98,6 +98,8 @@ class Shard {
     return tells().windows().bytes() + ordered_asks().bytes() +
            (is_durable() ? journal()->asks().retrying_bytes() : 0);
   }
+  // See TypeMemory::retained_message_bytes.
+  std::size_t retained_message_bytes() const { return context_.memory->retained_message_bytes(); }
   // How many Kafka records the shard should consume now. A worker's ordered asks limit that number, so that
   // its backlog stays in Kafka. Any records beyond it would be copied into the worker's mailbox.
   std::size_t record_capacity() const {

@@ -234,12 +234,17 @@ template <Work work>
   }
   if (column.has(recovering) && !journal->is_open()) found.add(recovering);
   if (column.has(outputs_stalled) && journal->are_outputs_stalled()) found.add(outputs_stalled);
+  if (column.has(letters_full) && journal->are_letters_full()) found.add(letters_full);
+  if (column.has(letters_overfull) && journal->emits().are_letters_overfull()) found.add(letters_overfull);
   if (column.has(solo_turn) && guard_.is_traced() && journal->crashes().trace().holds_lock())
     found.add(solo_turn);
   if (column.has(turns_deferred) && deferred_.is_listed) found.add(turns_deferred);
   if (column.has(tell_backlog_full) && journal->tells().windows().is_blocked()) {
-    const Blocker which =
-        journal->tells().windows().distance() < cycle_distance ? tell_backlog_full : tell_cycle;
+    const TellWindows& windows = journal->tells().windows();
+    const bool is_cycle = windows.distance() >= cycle_distance;
+    // Tells that a full log of dead letters refuses carry no distance.
+    const bool is_deadlock = windows.is_stalled() && (is_cycle || journal->are_letters_full());
+    const Blocker which = is_deadlock ? tell_deadlock : is_cycle ? tell_cycle : tell_backlog_full;
     if (column.has(which)) found.add(which);
   }
   if (column.has(retrying_asks_full) && journal->asks().is_blocked()) found.add(retrying_asks_full);

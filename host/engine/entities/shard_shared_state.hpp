@@ -37,6 +37,7 @@ struct ShardSharedState {
   TellTimes tell_times;
   bool is_congested = false;   // messages for another lane or host are backing up
   bool are_sinks_open = true;  // otherwise no further type starts, because any type may emit to any sink
+  bool is_standalone = false;  // no other member could run a type that waits for a sink
   // The lane looks for workers to start without waiting for its next tick, for example as a shard has opened.
   bool are_workers_due = false;
   bool are_reminders_due = false;  // likewise for reminders, as some that are due have not run yet

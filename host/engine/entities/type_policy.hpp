@@ -46,6 +46,8 @@ struct TypePolicy {
   CommitIntervals intervals{};  // `latency_ns` also paces the fetches of the type's sources
   // Emits and dead letters are sent in Kafka transactions. Requires a durable type.
   bool is_exactly_once = false;
+  // A full log drops its oldest dead letter, instead of holding input.
+  bool drops_letters = false;
   // Each shard has one entity, which always runs (see Worker).
   bool has_workers = false;
   // There is one worker per partition. After a failed turn, it continues without a back-off.

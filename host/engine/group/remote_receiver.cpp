@@ -33,6 +33,12 @@ Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes)
   const LaneOptions& options = lanes_.front()->options();
   if (from == 0 || from == options.host_number)
     return error(ErrorCode::invalid_argument, "a received batch has a section without a valid sender");
+  std::string joined;
+  if (SectionJoiner::is_piece(bytes)) [[unlikely]] {
+    SHOAL_TRY(section, joiner_.add(options.hosts->add(from), bytes));
+    if (section.empty()) return success();
+    bytes = joined = std::move(section);
+  }
   SHOAL_TRY(reader, SectionReader::open(bytes, *options.hosts, options.clock.steady_ns()));
   const LaneAddress sender{reader.lane(), options.hosts->add(from)};
   std::unique_lock lock(mutex_);

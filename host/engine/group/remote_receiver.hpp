@@ -14,6 +14,7 @@
 
 #include "host/engine/group/lane_choice.hpp"
 #include "host/engine/lane.hpp"
+#include "host/engine/remote/section_pieces.hpp"
 #include "host/engine/remote/wire.hpp"
 
 namespace shoal::lanes {
@@ -41,6 +42,7 @@ class RemoteReceiver {
   LaneChoice& choice_;
   std::vector<std::unique_ptr<MessageBatch>>
       message_batches_;  // the current section's batches, indexed by lane; may be null
+  SectionJoiner joiner_;
   std::size_t section_bytes_ = 0;
   std::vector<WatermarkReport> reports_;  // of the current section
 

@@ -52,14 +52,6 @@ std::int64_t gate_of(SourceReader& reader, const LanePartition& partition, bool 
   return gate_before(next.timestamps_ms.front());
 }
 
-// A forwarded record can always be stashed, so the type's limit applies before its turn. A sender without
-// unfinished records may exceed it, because its next record may be the one that unstashes the others.
-bool awaits_stash_space(const TypeMemory& memory, const Shard& shard, const Envelope& tell) {
-  if (memory.retained_message_bytes() < type_retained_bytes_max) return false;
-  const TellMark mark = tell.tell_mark();
-  return std::cmp_less(shard.tells().arrivals().low_of(mark).value, mark.number);
-}
-
 }  // namespace
 
 bool ForwardRun::run() {
@@ -88,7 +80,6 @@ bool ForwardRun::run() {
 
 // Runs a batch from the queue's older buffer.
 bool ForwardRun::run(Shard& shard, Queue& queue) {
-  const TypeMemory& memory = *ctx_.shards.find(shard.type_number())->memory;
   Lookahead lookahead;
   std::size_t ahead_at = queue.front_at;
   const auto look_ahead = [&] {
@@ -101,7 +92,7 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
   for (auto left = SourceReader::batch_records_max; left > 0 && shard.may<Work::forwarded_record>(); --left) {
     const Envelope& tell = queue.front();
     ForwardedRecord forwarded(to_view(tell.body()));
-    if (!passes_gate(shard, queue, forwarded.record()) || awaits_stash_space(memory, shard, tell)) break;
+    if (!passes_gate(shard, queue, forwarded.record()) || awaits_stash_space(shard, tell)) break;
     for (std::size_t i = 0; !ran && i < Lookahead::steps_ahead; ++i) look_ahead();
     forwarded.decompress();
     if (!tells_.run_forwarded(shard, tell, forwarded, look_ahead().entity)) break;

@@ -133,18 +133,6 @@ bool LaneSources::may_feed(const Shard& shard, std::string_view source, const st
   return started < ctx_.shards.find(shard.type_number())->plan.policy.source_count;
 }
 
-std::int64_t LaneSources::forwarded_until_ms(const Shard& shard) const {
-  std::int64_t until_ms = INT64_MAX;
-  std::size_t partial = 0;
-  for (const auto& [source, outline] : outlines_) {
-    if (!feeds(outline, shard)) continue;
-    until_ms = std::min(until_ms, outline.forwarded_until_ms);
-    if (outline.is_partial) ++partial;
-  }
-  // A source that has not started may forward records, even if it names no partition of this shard.
-  return partial < ctx_.shards.find(shard.type_number())->plan.policy.partial_sources.size() ? 0 : until_ms;
-}
-
 // A shard without a partition of a topic may get one while no host runs. Its log must then show that the
 // topic was read before, or the new partition would start at its end.
 void LaneSources::log_topics(const Shard& shard) const {

@@ -44,8 +44,6 @@ class LaneSources {
   std::vector<std::uint32_t> partition_counts(const LaneType& type) const;
   // Whether the named source gives the shard a partition of the topic, or may do so once it has started.
   bool may_feed(const Shard& shard, std::string_view source, const std::string& topic) const;
-  // The earliest SourceOutline::forwarded_until_ms of the sources of the shard's type.
-  std::int64_t forwarded_until_ms(const Shard& shard) const;
   const std::map<SourceIndex, SourceOutline>& outlines() const { return outlines_; }
   const Readers& readers() const { return readers_; }
   ShardJoins& joins() { return joins_; }

@@ -192,13 +192,16 @@ Result<void> ReadAheads::replay(Shard& shard, std::int64_t until_ns) {
     if (taken % read_ahead_records_per_clock_check == 1 && ctx_.steady_ns() >= until_ns) break;
     const std::string_view bytes = *journal::take_record(rest);
     replayed_bytes_ += bytes.size();
-    SHOAL_TRY(record, decoder_.decode(bytes));
-    if (std::exchange(epoch, record->header.epoch) != record->header.epoch) {
+    SHOAL_TRY(stored, decoder_.decode(bytes));
+    if (std::exchange(epoch, stored->header.epoch) != stored->header.epoch) {
       const auto owned = std::ranges::find(current_->epochs, epoch, &journal::OwnedEpoch::epoch);
       SHOAL_ASSERT(owned != current_->epochs.end());
       shard.states().set_epoch(*owned);
     }
-    journal.replayed(*record, bytes.size());
+    journal.read_through(*stored, bytes.size());
+    SHOAL_TRY(record, journal.joiner().add(*stored));
+    if (record == nullptr) continue;
+    journal.replayed(*record);
     if (journal.state_version() > type.behaviour.state_version()) {
       return error(ErrorCode::refused,
                    "its log has state version {}, but module {} {} reads only up to version {}: load a newer "
@@ -208,7 +211,7 @@ Result<void> ReadAheads::replay(Shard& shard, std::int64_t until_ns) {
     }
     if (const auto* crashes = std::get_if<journal::Crashes>(&record->body))
       replay_crashes(ctx_, shard, *crashes);
-    shard.recovery().replay(ctx_.turn, *record, bytes);
+    shard.recovery().replay(ctx_.turn, *record, journal.joiner().bytes_or(bytes));
   }
   shard.recovery().unload_reconstructed(ctx_.turn);
   return success();

@@ -319,9 +319,9 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
     running_->reader->block(
         partition,
         fmt::format(
-            "the record at offset {} belongs to shard {}, but has {} bytes, and at most {} can be forwarded: "
-            "make it a dead letter with 'shoal skip {}', and replay that",
-            offset.value, receiver.value, bytes, bytes_max, shard.type().name));
+            "the record at offset {} must be forwarded to shard {}, but has {} bytes, which exceeds {}, or "
+            "make the record a dead letter with 'shoal skip {}', and replay that",
+            offset.value, receiver.value, bytes, shard.journal()->log().describe_limit(), shard.type().name));
   } else if (shard.tells().windows().forward_bytes() >= forward_overdraft_bytes_max) {
     rewind_batch();  // back-pressure acts only between batches
   } else {
@@ -446,7 +446,7 @@ std::uint32_t RecordRun::add_dead_letter(const SourceReader& reader, const LaneP
                                                : LetterStamp{partition.shard().requests().letters().unsettled(
                                                                  derive_letter_id(record, type.number)),
                                                              ctx_.next_letter_order()};
-  const DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
+  DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
     outflow_.outputs().retained().add(with_output(tag, *output),

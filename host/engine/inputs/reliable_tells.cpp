@@ -83,6 +83,13 @@ EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell
   return parts;
 }
 
+// Tells leave half of the type's limit to the messages for which they may be waiting.
+bool awaits_stash_space(const Shard& shard, const Envelope& tell) {
+  const TellMark mark = tell.tell_mark();
+  return shard.retained_message_bytes() >= type_retained_bytes_max / (mark.is_forward ? 1 : 2) &&
+         std::cmp_less(shard.tells().arrivals().low_of(mark).value, mark.number);
+}
+
 void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   if (!shard.is_durable()) return;  // it was sent before the type was reopened, and stays with its sender
   ShardTells& tells = shard.journal()->tells();
@@ -97,7 +104,8 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
     tells.arrivals().taken(mark);
     return finish(shard, message, {});
   }
-  if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>())
+  if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>() ||
+      awaits_stash_space(shard, message))
     return tells.arrivals().refused(mark);
   const TurnResult result = shard.run(ctx_.turn, message, guess);
   if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
@@ -195,10 +203,13 @@ void ReliableTells::send_again() {
     if (!shard.may<Work::upkeep>()) return;
     ShardTells& tells = shard.tells();
     pending += tells.windows().size();
+    tells.windows().note_time(ctx_.turn.steady_now_ns());
     if (stall.empty()) stall = describe_stall(shard);
     if (ctx_.is_draining()) return;
     send_again(shard);
-    if (!shard.is_durable() || !shard.may<Work::reliable_tell>()) return;
+    if (!shard.is_durable() || !shard.may<Work::reliable_tell>() ||
+        shard.retained_message_bytes() >= type_retained_bytes_max / 2)
+      return;
     const bool has_news = tells.windows().admits(cycle_distance)
                               ? tells.arrivals().want_refused()
                               : tells.has_new_distance() && tells.arrivals().notify_refused();
@@ -250,7 +261,7 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
   EnvelopeParts parts = parts_of(window, tell, mark);
   parts.message = message->number;
   parts.codec = message->codec;
-  if (!ctx_.outgoing().add(parts)) return false;
+  ctx_.outgoing().add_unbounded(parts);
   count(ctx_.counters.tells_resent);
   return true;
 }

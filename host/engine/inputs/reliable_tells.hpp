@@ -24,6 +24,10 @@ TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::ui
 // Returns a tell's envelope, without its message's number and codec. It refers to the arguments.
 EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark);
 
+// Whether the tell has to wait because much of its type's input is stashed. A sender without unfinished tells
+// may exceed the limit, because its next tell may be the one that unstashes the others.
+bool awaits_stash_space(const Shard& shard, const Envelope& tell);
+
 class ReliableTells {
  public:
   ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}

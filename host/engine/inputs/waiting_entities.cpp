@@ -48,13 +48,17 @@ void add_unreadable(const Shard& shard, AffectedSum& sum) {
 void publish_waiting_entities(const LaneType& type) {
   AffectedSum retrying;
   AffectedSum unreadable;
+  std::uint64_t full = 0;
   type.for_each_shard([&](const Shard& shard) {
     if (const auto& errors = shard.retrying().errors; !errors.empty())
       retrying.add(errors.size(), errors.begin()->first, errors.begin()->second);
     add_unreadable(shard, unreadable);
+    if (shard.blockers<Work::reliable_tell>().has_any({Blocker::letters_full, Blocker::letters_overfull}))
+      ++full;
   });
   retrying.publish(type.plan.counters->retrying);
   unreadable.publish(type.plan.counters->unreadable);
+  type.plan.counters->shards_full_of_letters.store(full, std::memory_order_relaxed);
 }
 
 }  // namespace shoal::lanes

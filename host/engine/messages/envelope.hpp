@@ -20,9 +20,9 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
 inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
-// The limit for a body with whole Kafka records: a forwarded record, or `letters_message`, which has to hold
-// the largest record that the host's producer sends.
-inline constexpr std::size_t records_body_bytes_max = 1'100'000;
+// The limit for a body with whole Kafka records: a forwarded record, or `letters_message`. It covers the
+// highest journal.turn_size_max.
+inline constexpr std::size_t records_body_bytes_max = 33 * 1024 * 1024;
 
 // An event time is the timestamp of the Kafka record that has led to a message, in ms since the Unix epoch.
 // Any negative value means that there is none.

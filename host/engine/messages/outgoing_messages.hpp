@@ -59,7 +59,8 @@ class OutgoingMessages {
   // Adds an entity's ask, which gets its reply address when it is sent. Fails like `add`, and also if the
   // capacity for asks is used up.
   bool add_ask(const EnvelopeParts& parts, const AskStart& start);
-  // Adds an envelope that is limited elsewhere: a reply, an acknowledgement or an external caller's ask.
+  // Adds an envelope that is limited elsewhere: a reply, an acknowledgement, a logged tell or an external
+  // caller's ask.
   Envelope& add_unbounded(const EnvelopeParts& parts) { return envelopes_.add(parts); }
 
   // Sets how many more asks may be made, including the asks that `lend_asks` has reserved.

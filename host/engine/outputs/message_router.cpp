@@ -102,7 +102,8 @@ std::size_t MessageRouter::waiting_bytes() const {
   bool has_capacity = true;
   if (envelope.is_message()) {
     const bool waits = destinations_[lane].blocked_since_ns != 0;
-    has_capacity = (waits ? waiting : message_batch.bytes()) + envelope.size() <= outgoing_bytes_max;
+    const std::size_t queued = waits ? waiting : message_batch.bytes();
+    has_capacity = queued + envelope.size() <= outgoing_bytes_max || queued == 0;
     if (waits && has_capacity) {
       waiting += envelope.size();
       if (message_batch.bytes() + envelope.size() > inbox_bytes_max)

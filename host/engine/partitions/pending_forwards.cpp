@@ -51,16 +51,4 @@ std::int64_t forwarded_watermark_ms(const LanePartition& partition) {
   return least_ms;
 }
 
-std::int64_t delivered_until_ms(const SourceReader& reader, LanePartition& partition) {
-  if (!partition.is_assigned()) return 0;
-  const PartitionCounters& counters = partition.counters();
-  // The time is read first, so the end is at least as recent.
-  const std::int64_t probed_ms = counters.probed_ms;
-  const std::int64_t end = counters.probed_end;
-  if (end != unknown_offset && end != unanswered_offset)
-    partition.input_time().probed({probed_ms, Offset{end}});
-  const Offset consumed = reader.has_batch_out() ? partition.ledger().committable() : partition.position();
-  return partition.input_time().advance_ms(Offset{counters.before_forwards(consumed.value)});
-}
-
 }  // namespace shoal::lanes

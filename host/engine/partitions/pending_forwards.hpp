@@ -14,8 +14,5 @@ void count_forward(const LanePartition& partition, Offset offset);
 void publish_pending_forwards(const LanePartition& partition);
 // Returns the partition's watermark at its oldest pending record, or INT64_MAX if none is pending.
 std::int64_t forwarded_watermark_ms(const LanePartition& partition);
-// Returns a Unix time before which all of the partition's records have reached their entities, in whichever
-// shard, or 0 if there is none. Requires: the partition's shard is open.
-std::int64_t delivered_until_ms(const SourceReader& reader, LanePartition& partition);
 
 }  // namespace shoal::lanes

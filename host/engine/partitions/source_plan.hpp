@@ -86,8 +86,6 @@ struct SourceOutline {
   bool starts_at_end = false;                               // it has start = "latest"
   // Overrides the plan's value, because the default changes when another source makes the type a join.
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
-  // The records that were written before this Unix time are no longer to be forwarded.
-  std::int64_t forwarded_until_ms = INT64_MAX;
   config::SourceTime time{};
   // With event time, the steady time at which `partition_counts` were last known to be current.
   std::int64_t counted_ns = INT64_MAX;

@@ -9,10 +9,6 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
-// A section can hold the largest message, and the largest record with its key and headers.
-constexpr std::size_t entry_fields_bytes = 64 * 1024;  // far more than names, id and numbers take
-static_assert(section_bytes + std::max(body_bytes_max, records_body_bytes_max) + entry_fields_bytes <=
-              HostLink::bytes_max);
 constexpr std::size_t backlog_retained_bytes =
     2 * HostQueues::window_bytes;  // of memory, until the next tick
 constexpr std::int64_t link_retry_ns = ns_per_ms;
@@ -67,8 +63,9 @@ void HostQueues::follow() {
 
 bool HostQueues::has_capacity(HostIndex host, const Envelope& envelope) {
   const Queue& queue = queue_of(host);
-  return envelope.is_message() ? queue.messages.bytes() + envelope.size() <= queue_bytes_max
-                               : queue.answers.bytes() + envelope.size() <= answers_bytes_max;
+  return envelope.is_message()
+             ? queue.messages.bytes() + envelope.size() <= queue_bytes_max || queue.messages.bytes() == 0
+             : queue.answers.bytes() + envelope.size() <= answers_bytes_max;
 }
 
 void HostQueues::add(HostIndex host, const Envelope& envelope) {
@@ -81,7 +78,8 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
   std::size_t sent = 0;
   std::erase_if(busy_, [&](Queue* queue) {
     while (now_ns >= queue->retry_ns && send_section(*queue, now_ns, sent)) continue;
-    queue->is_busy = queue->messages.bytes() + queue->answers.bytes() > 0 || queue->pays;
+    queue->is_busy =
+        queue->messages.bytes() + queue->answers.bytes() > 0 || queue->pays || !queue->pieces.empty();
     if (!queue->is_busy) {
       queue->waits_since_ns.reset();
     } else if (!queue->waits_since_ns) {
@@ -118,10 +116,16 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
   const bool takes_messages = options_.members->is_reachable(queue.host) && queue.sent_bytes < window_bytes;
   queue.retry_ns = 0;
   if (queue.link == nullptr) return false;
-  if (!queue.pays && queue.answers.bytes() == 0 && (!takes_messages || queue.messages.bytes() == 0))
+  if (!queue.pays && queue.answers.bytes() == 0 && queue.pieces.empty() &&
+      (!takes_messages || queue.messages.bytes() == 0))
     return false;
   queue.retry_ns = now_ns + link_retry_ns;
   if (!queue.link->is_open()) return false;
+  if (!queue.pieces.empty()) {
+    if (!queue.pieces.send(*queue.link, static_cast<std::uint16_t>(options_.lane.value))) return false;
+    queue.retry_ns = 0;
+    return true;
+  }
 
   writer_.begin(now_ns);
   const std::size_t answers_end = write(queue.answers, answers_bytes_max);
@@ -138,7 +142,11 @@ bool HostQueues::send_section(Queue& queue, std::int64_t now_ns, std::size_t& se
   }
   const std::size_t messages_end =
       write(queue.messages, takes_messages ? window_bytes - queue.sent_bytes : 0);
-  if (!queue.link->send(writer_.bytes())) return false;
+  if (writer_.bytes().size() > HostLink::bytes_max) {
+    queue.pieces.assign(writer_.bytes());
+  } else if (!queue.link->send(writer_.bytes())) {
+    return false;
+  }
 
   queue.retry_ns = 0;
   if (std::exchange(queue.pays, false)) {

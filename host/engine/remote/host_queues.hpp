@@ -10,7 +10,7 @@
 // may not have run.
 //
 // Only the owning lane uses the object. The caller passes the time. Each queue holds up to `queue_bytes_max`
-// of messages and `answers_bytes_max` of answers.
+// of messages, or one larger message, and `answers_bytes_max` of answers.
 
 #include <cstdint>
 #include <functional>
@@ -22,6 +22,7 @@
 
 #include "host/engine/messages/message_batch.hpp"
 #include "host/engine/remote/members.hpp"
+#include "host/engine/remote/section_pieces.hpp"
 #include "host/engine/remote/wire.hpp"
 
 namespace shoal::lanes {
@@ -118,6 +119,7 @@ class HostQueues {
     bool lacks_flush_ack = false;
     Backlog messages;
     Backlog answers;
+    SectionPieces pieces;                // of a section that counts as sent
     std::map<std::uint16_t, Owed> owed;  // keyed by the lane of the other host
     bool pays = false;                   // the owed credits go out with the next section
     std::size_t sent_bytes = 0;          // bytes that were sent and are not credited yet

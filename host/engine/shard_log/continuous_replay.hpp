@@ -34,7 +34,7 @@ class ContinuousReplay {
 
   // The last log record that has been replayed. Its epoch and sequence number are 0 if there is none.
   const journal::RecordHeader& last() const { return last_; }
-  // Called for each log record, with its encoded size, before the other components get the record.
+  // Called for each log record or fragment, with its encoded size, before the other components get it.
   void replay(const journal::Record& record, std::size_t bytes);
 
  private:

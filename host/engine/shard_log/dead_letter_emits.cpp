@@ -168,14 +168,14 @@ bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, std::optional<O
   return turn.send(record);
 }
 
-// Kafka may no longer have a forwarded record, so its letter must keep the value. A large one therefore gets
-// an empty log record, and part of the headroom. The rest is for the end of the tell.
+// Only the letter keeps a tell's body, so a large one gets an empty log record, and part of the headroom. The
+// rest is for the end of the tell.
 void DeadLetterEmits::stage_or_truncate(Turn& turn, DeadLetterRecord& letter, const Envelope* tell) const {
   const auto send_letter = [&, output = route(turn, tell)] { return send(turn, letter, output); };
   const std::size_t bytes_max = needs_.next.bytes_max();
-  if (tell != nullptr && tell->is_forward() && tell->body().size > bytes_max / 2) {
+  if (tell != nullptr && tell->body().size > bytes_max / 2) {
     needs_.recorder.append_staged();
-    if (stage(turn, send_letter, bytes_max + bytes_max / 32)) return;
+    if (stage(turn, send_letter, needs_.next.log().turn_bytes_max() + bytes_max / 32)) return;
   }
   if (stage(turn, send_letter)) return;
   letter.drop_value();
@@ -183,7 +183,7 @@ void DeadLetterEmits::stage_or_truncate(Turn& turn, DeadLetterRecord& letter, co
 }
 
 bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter) const {
-  return stage(turn, send_letter, needs_.next.bytes_max() / 8 * 7);
+  return stage(turn, send_letter, needs_.next.log().turn_bytes_max() - needs_.next.bytes_max() / 8);
 }
 
 // The letter goes into the next record that can hold it. Requires: the turn's other outputs are recorded.

@@ -97,6 +97,9 @@ void Deliveries::append_positions() const {
       sources.push_back({last, piece});
       rest = rest.subspan(piece.size());
     } while (!rest.empty());
+    if (position.newest_ms >= 0)
+      sources.push_back(
+          {{last.source, last.partition, journal::timestamp_offset, 0, position.newest_ms}, {}});
     if (position.watermark_ms >= 0) {
       sources.push_back({{last.source, last.partition, journal::watermark_offset, last.finished_below,
                           position.watermark_ms},

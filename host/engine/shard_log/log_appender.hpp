@@ -9,34 +9,57 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <variant>
 
+#include "cluster/version.hpp"
 #include "host/engine/shard_log/commit_schedule.hpp"
 #include "host/engine/shard_log/log_ownership.hpp"
 #include "host/engine/shard_tables/last_changes.hpp"
+#include "journal/fragments.hpp"
 #include "journal/lane_log.hpp"
-#include "journal/record_codec.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
+
+struct TurnLimit {
+  std::size_t bytes_max = 16 * 1024 * 1024;  // journal.turn_size_max
+  cluster::Version (*cluster_version)() = cluster::active_version;
+};
 
 class LogAppender {
  public:
   // The arguments must outlive this object. `last_changes` is null unless the type's entities expire.
   LogAppender(journal::LaneLog* log, journal::LogShard shard, LogOwnership& ownership,
-              LastChanges* last_changes = nullptr)
-      : log_(log), shard_(shard), ownership_(ownership), last_changes_(last_changes) {}
+              LastChanges* last_changes = nullptr, const TurnLimit& limit = {})
+      : log_(log), shard_(shard), ownership_(ownership), last_changes_(last_changes), limit_(limit) {}
 
   journal::LogShard shard() const { return shard_; }
   CommitSchedule& schedule() { return schedule_; }
   journal::Sequence next() const { return journal::Sequence{ownership_.next()}; }
+  // The size up to which log records are filled.
   std::size_t record_bytes_max() const { return log_->record_bytes_max(); }
+  // Whether a larger log record may be written in fragments. Hosts of cluster version 1 cannot read those.
+  bool may_fragment() const { return may_fragment_ || (may_fragment_ = limit_.cluster_version() >= 2); }
+  std::size_t turn_bytes_max() const { return may_fragment() ? limit_.bytes_max : record_bytes_max(); }
+  // The limit for an entity's state, and for the rows that a turn changes.
+  std::size_t state_bytes_max() const { return may_fragment() ? limit_.bytes_max : record_bytes_max() / 2; }
+  // A state may have grown by events, or under a higher limit.
+  std::size_t snapshot_bytes_max() const {
+    return may_fragment() ? journal::joined_record_bytes_max - record_bytes_max() : state_bytes_max();
+  }
+  // Completes the sentence "... exceeds", and names the remedy.
+  std::string describe_limit() const {
+    return may_fragment() ? "journal.turn_size_max: raise that key"
+                          : "the maximum size of a log record: run 'shoal cluster raise-version 2'";
+  }
   bool fits(const journal::RecordBody& body) const {
-    const std::size_t bytes_max = record_bytes_max();
+    const std::size_t bytes_max = turn_bytes_max();
     return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
   }
   bool fits_with_headroom(const journal::RecordBody& body) const {
-    return journal::encoded_bytes(body) <= journal::with_headroom(record_bytes_max());
+    return journal::encoded_bytes(body) <=
+           (may_fragment() ? journal::joined_record_bytes_max : journal::with_headroom(record_bytes_max()));
   }
 
   // Requires: `fits_with_headroom(body)`.
@@ -93,19 +116,35 @@ class LogAppender {
  private:
   void note_state_version(std::uint32_t version) { state_version_ = std::max(state_version_, version); }
   std::size_t write(const journal::RecordBody& body) {
+    const std::size_t bytes = journal::encoded_bytes(body);
+    if (bytes <= journal::with_headroom(record_bytes_max())) [[likely]] {
+      store(body);
+    } else {
+      store_fragments(body);
+    }
+    note_state_version(body);
+    schedule_.bytes += bytes;
+    return bytes;
+  }
+  void store(const journal::RecordBody& body) {
     const journal::Sequence sequence = log_->append(shard_, body);
     SHOAL_ASSERT(sequence == next());
     ownership_.advance();
-    note_state_version(body);
-    const std::size_t bytes = journal::encoded_bytes(body);
-    schedule_.bytes += bytes;
-    return bytes;
+  }
+  [[gnu::noinline]] void store_fragments(const journal::RecordBody& body) {
+    SHOAL_ASSERT(may_fragment());
+    const journal::Sequence first = next();
+    journal::for_each_fragment({shard_, {}, first, journal::kind_of(body)}, body, record_bytes_max(),
+                               [this](const journal::Fragment& fragment) { store(fragment); });
+    ownership_.join_since(first);
   }
 
   journal::LaneLog* log_;
   journal::LogShard shard_;
   LogOwnership& ownership_;
   LastChanges* last_changes_;
+  TurnLimit limit_;
+  mutable bool may_fragment_ = false;  // a cluster version is never lowered
   CommitSchedule schedule_;
   std::size_t new_bytes_ = 0;
   std::size_t new_tell_bytes_ = 0;

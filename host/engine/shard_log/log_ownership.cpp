@@ -41,6 +41,7 @@ void LogOwnership::revoke() {
   ++number_;
   lease_start_.reset();
   handed_over_.clear();
+  fragmented_.clear();
 }
 
 void LogOwnership::give_up() {
@@ -62,6 +63,10 @@ void LogOwnership::handed_over(const ClockReading& now) {
 }
 
 void LogOwnership::count_through(journal::Sequence through) {
+  if (!fragmented_.empty()) [[unlikely]] {
+    std::erase_if(fragmented_, [through](const Fragments& record) { return record.last <= through.value; });
+    if (!fragmented_.empty()) through.value = std::min(through.value, fragmented_.front().first - 1);
+  }
   committed_ = std::max(committed_, through.value);
   while (!handed_over_.empty() && handed_over_.front().sequence <= committed_) {
     lease_start_ = handed_over_.front().at;

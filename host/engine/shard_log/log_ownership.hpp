@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <vector>
 
 #include "host/engine/messages/lane_clock.hpp"
 #include "journal/lane_log.hpp"
@@ -73,6 +74,8 @@ class LogOwnership {
   std::uint64_t committed() const { return committed_; }
   // Called after each append.
   void advance() { ++next_; }
+  // Called after the last fragment of a log record. None of its fragments counts as committed before all are.
+  void join_since(journal::Sequence first) { fragmented_.push_back({first.value, appended()}); }
   // Whether log records were appended since the last call of `handed_over`.
   bool has_uncommitted() const { return next_ != uncommitted_from_; }
   // Called when the appended log records have been submitted for a commit. `now` must have been read before
@@ -99,6 +102,11 @@ class LogOwnership {
     ClockReading at;
   };
 
+  struct Fragments {
+    std::uint64_t first;
+    std::uint64_t last;
+  };
+
   Phase phase_ = Phase::lost;
   bool is_leaving_ = false;
   bool was_empty_ = true;
@@ -111,6 +119,7 @@ class LogOwnership {
   std::int64_t answers_from_ns_ = 0;
   std::optional<ClockReading> lease_start_;
   std::deque<HandedOver> handed_over_;  // the submissions that are not committed yet
+  std::vector<Fragments> fragmented_;   // likewise, the log records with several fragments
 };
 
 }  // namespace shoal::lanes

@@ -67,6 +67,7 @@ class NextRecord {
   std::size_t bytes() const {
     return state_bytes_ + effect_bytes_ + needs_.positions.staged_bytes() + needs_.tells.staged_bytes();
   }
+  const LogAppender& log() const { return needs_.log; }
   std::size_t bytes_max() const { return needs_.log.record_bytes_max(); }
   void add_state_bytes(std::size_t more) { state_bytes_ += more; }
   void add_effect_bytes(std::size_t more) { effect_bytes_ += more; }

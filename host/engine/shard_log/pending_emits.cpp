@@ -21,8 +21,6 @@ namespace {
 
 constexpr std::uint32_t all_emits = UINT32_MAX;  // of a record
 constexpr std::string_view no_sink = "no such sink is configured";
-constexpr std::size_t retained_letters_max = 1000;
-constexpr std::size_t retained_letter_bytes_max = 8 * 1024 * 1024;
 
 // Removes and parses the number after the last slash.
 template <class Number>
@@ -125,8 +123,8 @@ void PendingEmits::retain_letter(const journal::EmitId& id, RetainedEmit letter)
   retained_letter_bytes_ += bytes_of(letter);
   if (const auto letter_id = letter_id_of(letter.record)) retained_by_id_[*letter_id] = id;
   retained_letters_[id] = std::move(letter);
-  while (retained_letters_.size() > retained_letters_max ||
-         retained_letter_bytes_ > retained_letter_bytes_max) {
+  while (drops_letters_ && (retained_letters_.size() > retained_letters_max ||
+                            retained_letter_bytes_ > retained_letter_bytes_max)) {
     drop_letter(retained_letters_.begin()->first);
   }
 }
@@ -168,9 +166,9 @@ void PendingEmits::replace(const journal::EmitId& id, RetainedEmit letter, journ
 }
 
 std::size_t PendingEmits::letter_capacity(std::size_t bytes) const {
-  return retained_letter_bytes_ + bytes > retained_letter_bytes_max
-             ? 0
-             : retained_letters_max - retained_letters_.size();
+  const std::size_t bytes_max = drops_letters_ ? retained_letter_bytes_max : overfull_letter_bytes;
+  if (are_letters_full() || retained_letter_bytes_ + bytes > bytes_max) return 0;
+  return drops_letters_ ? retained_letters_max - retained_letters_.size() : SIZE_MAX;
 }
 
 // An emit may occur twice, since a checkpoint rewrites those from before its start, and a skipped emit is

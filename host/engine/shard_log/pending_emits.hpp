@@ -78,8 +78,16 @@ class PendingEmits {
   // Requires: the record's output is `foreign_sink`.
   void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
-  // The newest dead letters for which there is no topic. At most 1,000 letters and 8 MiB are kept.
+  // The dead letters for which there is no topic.
   const std::map<journal::EmitId, RetainedEmit>& retained_letters() const { return retained_letters_; }
+  bool are_letters_full() const {
+    return retained_letters_.size() >= retained_letters_max ||
+           retained_letter_bytes_ >= retained_letter_bytes_max;
+  }
+  // Replies cannot wait, so their letters may exceed the limit until the shard starts no more work.
+  bool are_letters_overfull() const { return retained_letter_bytes_ >= overfull_letter_bytes; }
+  // Makes a letter beyond the limit replace the oldest one.
+  void drop_oldest_letters() { drops_letters_ = true; }
   // Drops the retained dead letters that the mark covers.
   void drop_letters(const journal::LetterMark& mark);
   // Adds the rejected emits that are due for a retry to `outbox`.
@@ -94,7 +102,8 @@ class PendingEmits {
   }
   // See RefusedEmits::hurry.
   void hurry() { refused_.hurry(); }
-  // How many more dead letters, of `bytes` in all, can be retained without dropping an older one.
+  // How many more dead letters, of `bytes` in all, a skip may add at once. It may exceed the limit once,
+  // unless that would drop letters.
   std::size_t letter_capacity(std::size_t bytes) const;
 
   // These three functions are called during recovery: for each logged emit, for each logged result of
@@ -113,6 +122,10 @@ class PendingEmits {
   bool resend(Outbox& outbox);
 
  private:
+  static constexpr std::size_t retained_letters_max = 1000;
+  static constexpr std::size_t retained_letter_bytes_max = 8 * 1024 * 1024;
+  static constexpr std::size_t overfull_letter_bytes = 8 * retained_letter_bytes_max;
+
   static Offset offset_of(journal::Sequence record) {
     return Offset{static_cast<std::int64_t>(record.value)};
   }
@@ -135,6 +148,7 @@ class PendingEmits {
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
   std::map<LetterId, journal::EmitId> retained_by_id_;
   std::size_t retained_letter_bytes_ = 0;
+  bool drops_letters_ = false;
   std::optional<journal::EmitId> noted_;
   journal::Sequence replayed_done_;
   journal::Sequence checkpoint_begin_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/version.hpp"
 #include "host/engine/shard_tables/partition_watermark.hpp"
 
 namespace shoal::lanes {
@@ -51,8 +52,10 @@ void Positions::begin_partition(std::uint32_t source, Partition partition, Offse
 
 std::shared_ptr<PartitionWatermark> Positions::watermark_of(std::uint32_t source, Partition partition) {
   std::shared_ptr<PartitionWatermark>& watermark = watermarks_[{source, partition}];
-  if (!watermark)
-    watermark = std::make_shared<PartitionWatermark>(Offset{0}, logged_watermark_ms(find(source, partition)));
+  if (watermark) return watermark;
+  const SourcePositions::Position* logged = find(source, partition);
+  watermark = std::make_shared<PartitionWatermark>(Offset{0}, logged_watermark_ms(logged));
+  if (logged != nullptr) watermark->note_timestamp(std::max(logged->newest_ms, logged->last.timestamp_ms));
   return watermark;
 }
 
@@ -72,11 +75,25 @@ bool Positions::has_unlogged_watermark() const {
   });
 }
 
+// While the timestamps ascend, the last record has the newest one, and nothing is added.
+void Positions::stage_newest(const SourcePositions::Position& logged, std::int64_t timestamp_ms) {
+  RecordMark last = logged.last;
+  for (const journal::SourcePosition& run : staged_) {
+    if (run.source == logged.source && run.partition == logged.partition.value &&
+        run.offset > last.offset.value)
+      last = mark_of(run);
+  }
+  if (timestamp_ms <= std::max(last.timestamp_ms, logged.newest_ms) || cluster::active_version() < 2) return;
+  staged_.insert(staged_.begin(),
+                 {logged.source, logged.partition.value, journal::timestamp_offset, 0, timestamp_ms});
+}
+
 // The watermarks go first, because they would undo a seek.
 void Positions::stage_watermarks() {
   for (const auto& [key, watermark] : watermarks_) {
     const auto [source, partition] = key;
     const SourcePositions::Position* logged = find(source, partition);
+    if (logged != nullptr && watermark->timestamp_ms() >= 0) stage_newest(*logged, watermark->timestamp_ms());
     if (watermark->newest_ms() == logged_watermark_ms(logged)) continue;
     Offset low = watermark->finished_below();
     runs_.clear();
@@ -139,6 +156,8 @@ void Positions::add_logged(const journal::SourcePosition& position) {
   const Offset low{position.finished_below};
   if (position.offset == journal::watermark_offset)
     return logged_.set_watermark(position.source, partition, low, position.timestamp_ms);
+  if (position.offset == journal::timestamp_offset)
+    return logged_.set_newest(position.source, partition, position.timestamp_ms);
   if (position.offset == journal::seek_offset) {
     if (const auto found = watermarks_.find({position.source, partition}); found != watermarks_.end())
       found->second->restart(low, logged_watermark_ms(find(position.source, partition)));
@@ -150,7 +169,7 @@ void Positions::add_logged(const journal::SourcePosition& position) {
 }
 
 void Positions::add_logged(const journal::SourceProgress& progress) {
-  if (progress.last.offset == journal::watermark_offset) return add_logged(progress.last);
+  if (progress.last.offset <= journal::watermark_offset) return add_logged(progress.last);
   const Partition partition{progress.last.partition};
   logged_.finished_below(progress.last.source, partition, Offset{progress.last.finished_below},
                          mark_of(progress.last));

@@ -125,6 +125,7 @@ class Positions {
   void begin_run(const journal::SourcePosition& position);
   void return_to_run(std::uint32_t source);
   bool has_unlogged_watermark() const;
+  void stage_newest(const SourcePositions::Position& logged, std::int64_t timestamp_ms);
   void stage_watermarks();
 
   const LogOwnership& ownership_;

@@ -43,8 +43,7 @@ shoal_status Publisher::publish_state(Turn& turn, const void* slot, const Durabl
   const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   state_.clear();
   // The recorder saves the state next, and explains a failure.
-  if (behaviour.save(slot, journal::record_bytes_max_default, state_) != SHOAL_STATUS_OK)
-    return SHOAL_STATUS_OK;
+  if (behaviour.save(slot, turn.durable()->bytes_max(), state_) != SHOAL_STATUS_OK) return SHOAL_STATUS_OK;
   const std::string_view saved(reinterpret_cast<const char*>(state_.data()), state_.size());
   if (!state.differs_from(state_hash(saved, behaviour.state_version()))) return SHOAL_STATUS_OK;
   const fmt::format_int version(behaviour.state_version());

@@ -25,7 +25,7 @@ class RecordForwarder {
   explicit RecordForwarder(const Needs& needs) : needs_(needs) {}
 
   // The limit for a tell's id and body. It leaves most of the log's headroom for the record's dead letter.
-  std::size_t bytes_max() const { return needs_.next.bytes_max() + needs_.next.bytes_max() / 128; }
+  std::size_t bytes_max() const { return needs_.next.log().turn_bytes_max() + needs_.next.bytes_max() / 128; }
   // Stages the record's position and its tell, and returns the mark with which the caller sends the tell
   // after the commit. See Positions::stage for how long `record` must live.
   TellMark stage(const Turn& turn, const shoal_record& record, ShardId receiver,

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "host/engine/shard_log/log_appender.hpp"
 #include "host/engine/turns/turn.hpp"
 #include "journal/record.hpp"
 
@@ -57,11 +58,11 @@ class Recorder {
   virtual void drop_staged_states() = 0;
 };
 
-// The error of a turn that does not fit into a log record. `effects` names what is recorded.
-inline std::string why_too_large(const Turn& turn, std::string_view effects) {
+// The error of a turn that is too large. `effects` names what is recorded.
+inline std::string why_too_large(const Turn& turn, std::string_view effects, const LogAppender& log) {
   const bool keeps_record = turn.changes().ordered_asks > 0 && turn.abi()->record != nullptr;
-  return "the turn's " + std::string(effects) + " exceed the maximum size of a log record" +
-         (keeps_record ? ": each ordered ask includes a copy of the turn's Kafka record" : "");
+  return "the turn's " + std::string(effects) + " exceed " + log.describe_limit() +
+         (keeps_record ? "; each ordered ask includes a copy of the turn's Kafka record" : "");
 }
 
 }  // namespace shoal::lanes

@@ -26,7 +26,8 @@ std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, Ne
 ShardJournal::ShardJournal(Options options)
     : options_(std::move(options)),
       ownership_({.first_number = options_.ownership, .lease_ns = options_.lease_ns}),
-      appender_(options_.log, {options_.type->number, options_.shard}, ownership_, last_changes_.get()),
+      appender_(options_.log, {options_.type->number, options_.shard}, ownership_, last_changes_.get(),
+                options_.turn_limit),
       tables_({.log = appender_,
                .ownership = ownership_,
                .last_changes = last_changes_.get(),
@@ -44,6 +45,7 @@ ShardJournal::ShardJournal(Options options)
                      [this](const Turn& turn) { add_part(turn); }}),
       checkpoint_({appender_, ownership_, tables_}, options_.checkpoint_bytes) {
   schedule().intervals = options_.intervals;
+  if (options_.drops_letters) tables_.emits.drop_oldest_letters();
 }
 
 // A reader's answers must not make the host's own shards reject requests.
@@ -141,6 +143,7 @@ void ShardJournal::replay(std::span<const journal::LetterMark> marks) {
 
 void ShardJournal::recovered() {
   ownership_.recovered();
+  joiner_.clear();
   continuous_.reset();
   tables_.tells.windows().recovered();
   tables_.asks.recovered();
@@ -156,6 +159,7 @@ void ShardJournal::revoke() {
 
 void ShardJournal::clear_parts() {
   list_held();
+  joiner_.clear();
   continuous_.reset();
   tables_.clear();
   dead_letters_.revoke();
@@ -189,15 +193,14 @@ bool ShardJournal::give_back(std::int64_t now_ns) const {
 
 // An emit's id contains the sequence of its record, so that record needs space for the whole turn.
 std::uint64_t ShardJournal::begin(Turn& turn) {
-  const std::size_t record_bytes_max = next_.bytes_max();
   // With durability `events`, a turn that is too large would discard the staged forwarded records.
-  if (next_.bytes() > record_bytes_max / staged_share ||
+  if (next_.bytes() > next_.bytes_max() / staged_share ||
       (options_.takes_events && tables_.tells.staged_bytes() > 0))
     flush();
   schedule().bytes += CommitSchedule::turn_bytes;
   turn.send_to(options_.held->open().outputs, options_.turn);
-  options_.turn->begin(tables_.reminders);
-  options_.turn->rows().begin(tables_.rows, record_bytes_max / 2);
+  options_.turn->begin(tables_.reminders, appender_.turn_bytes_max());
+  options_.turn->rows().begin(tables_.rows, appender_.state_bytes_max());
   if (turn.input().is_for<PartitionOffset>()) [[likely]] {
     options_.turn->set_record(turn.abi()->record);
   } else if (turn.abi()->record != nullptr) {

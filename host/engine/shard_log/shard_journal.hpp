@@ -52,10 +52,11 @@ class ShardJournal {
     std::shared_ptr<const modules::NamedType> type;
     ShardId shard;
     TransactionalEmits::Shared* transactions = nullptr;  // null unless the type has exactly-once output
-    bool takes_events = false;  // true for durability `events`, false for durability `state`
-    bool remembers = false;     // the type uses "remember entities"
-    bool expires = false;       // the type has `erase_after`
-    std::string publish{};      // the sink for the type's changes; empty for none
+    bool takes_events = false;   // true for durability `events`, false for durability `state`
+    bool remembers = false;      // the type uses "remember entities"
+    bool expires = false;        // the type has `erase_after`
+    bool drops_letters = false;  // the type has dead_letter_overflow = "drop"
+    std::string publish{};       // the sink for the type's changes; empty for none
     journal::LaneLog* log = nullptr;
     HeldOutputs* held = nullptr;
     DurableTurn* turn = nullptr;
@@ -65,6 +66,7 @@ class ShardJournal {
     // The log growth after which a checkpoint is due. The value is raised to twice the last checkpoint's
     // size.
     std::size_t checkpoint_bytes = checkpoint_bytes_default;
+    TurnLimit turn_limit{};
     StalledBytes stalled_bytes{};
     TellTimes tell_times;
     RequestWindow::Options requests{};
@@ -89,6 +91,9 @@ class ShardJournal {
   // --- The components
   LogOwnership& log_ownership() { return ownership_; }
   const LogOwnership& log_ownership() const { return ownership_; }
+  const LogAppender& log() const { return appender_; }
+  // Reassembles the fragments of the log's current read.
+  journal::RecordJoiner& joiner() { return joiner_; }
   CommitSchedule& schedule() { return appender_.schedule(); }
   HeldOutputs::Queue& held() { return held_; }
   const HeldOutputs::Queue& held() const { return held_; }
@@ -141,6 +146,12 @@ class ShardJournal {
     return tables_.emits.refused().bytes() >= options_.stalled_bytes.refused ||
            tables_.transactions.stalled_bytes() >= options_.stalled_bytes.uncommitted;
   }
+  // Whether the dead letter of a failing tell would exceed the limit of those that stay in the log.
+  bool are_letters_full() const {
+    if (!tables_.emits.are_letters_full() || options_.drops_letters) return false;
+    const TypeNumber type = options_.type->number;
+    return options_.dead_letter_routes == nullptr || !options_.dead_letter_routes->find(type, type);
+  }
 
   // --- Reading ahead (see read_ahead.md)
   // Lets the replay start before the claim. Requires: the journal is new.
@@ -164,13 +175,16 @@ class ShardJournal {
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
   // Starts reading the log's records that have not been read ahead.
   void read() const;
-  // Called for each log record that has been read, with its encoded size.
-  void replayed(const journal::Record& record, std::size_t bytes) {
+  // Called for each log record or fragment that has been read, with its encoded size.
+  void read_through(const journal::Record& stored, std::size_t bytes) {
     if (has_read_ahead()) {
-      if (is_reading_ahead()) ownership_.read_ahead(record.header.sequence);
-      continuous_->replay(record, bytes);
+      if (is_reading_ahead()) ownership_.read_ahead(stored.header.sequence);
+      continuous_->replay(stored, bytes);
     }
     appender_.replayed(bytes);
+  }
+  // Called after that for each whole log record.
+  void replayed(const journal::Record& record) {
     appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
     if (options_.remembers) tables_.remembered.replay(record.body);
@@ -184,8 +198,8 @@ class ShardJournal {
   // Called when the log records up to and including `through` are committed.
   void committed(journal::Sequence through) {
     ownership_.count_through(through);
-    tables_.transactions.log_committed(through);
-    tables_.emits.log_committed(through);
+    tables_.transactions.log_committed(journal::Sequence{committed()});
+    tables_.emits.log_committed(journal::Sequence{committed()});
     list_held();
   }
 
@@ -220,7 +234,7 @@ class ShardJournal {
   // Cancels or reschedules the reminder that triggered the turn. This takes effect only if the turn succeeds.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
   // Appends the effects of a successful turn, or stages (buffers) them for the next log record. Returns
-  // TOO_LARGE if the effects do not fit into a log record or the state into the replica, and FAILED if an
+  // TOO_LARGE if they exceed the turn's limit or the state does not fit into the replica, and FAILED if an
   // event could not be applied or the state could not be saved. In both cases the turn counts as failed.
   // Returns RETRY if the replica is full.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state);
@@ -323,6 +337,7 @@ class ShardJournal {
                                                                           : LastChanges::Starts::ignored)
                        : nullptr;
   LogAppender appender_;
+  journal::RecordJoiner joiner_;
   HeldOutputs::Queue held_;
   ShardTables tables_;
   std::uint64_t appended_at_tick_ = 0;

@@ -14,14 +14,19 @@ constexpr std::size_t state_bytes_beside = 32;  // the maximum overhead of a sta
 
 // The state is saved once more, without a bound, to learn its size.
 std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot,
-                          std::size_t bytes_max) {
+                          const LogAppender& log) {
   std::vector<std::uint8_t> state;
   if (type.behaviour.save(slot, SIZE_MAX, state) != SHOAL_STATUS_OK)
     return fmt::format("the state of entity {} of type {}: `save` failed", id, type.name);
   return fmt::format(
-      "the state of entity {} of type {} has {} bytes, but a log record holds at most {}: split it among "
-      "several entities, or keep its collections in rows (shoal::Map)",
-      id, type.name, state.size(), bytes_max);
+      "the state of entity {} of type {} has {} bytes, which exceeds {}, split the state among several "
+      "entities, or keep its collections in rows (shoal::Map)",
+      id, type.name, state.size(), log.describe_limit());
+}
+
+// Without fragments, a turn leaves space for positions and, if it emits, for the staged turns.
+std::size_t bytes_max_of(const Turn& turn, const LogAppender& log) {
+  return log.may_fragment() ? log.turn_bytes_max() : log.turn_bytes_max() / 8 * (turn.emits() > 0 ? 6 : 7);
 }
 
 }  // namespace
@@ -57,15 +62,14 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   if (is_staged(state)) __builtin_prefetch(&staged_[state.staged - staged_from_ - 1].size, 1);  // for `stage`
   const modules::EntityType& type = *turn.entity().type;
   const std::uint32_t version = type.behaviour.state_version();
-  const std::size_t bytes_max = next_.bytes_max();
-  const std::size_t capacity = bytes_max / 2;
+  const std::size_t capacity = next_.log().state_bytes_max();
   const std::size_t at = bytes_.size();
   const bool erases = turn.erases();
   if (meter_ != nullptr) meter_->begin();
   const shoal_status status =
       erases ? shoal_status{SHOAL_STATUS_OK} : type.behaviour.save(slot, capacity, bytes_);
   if (status != SHOAL_STATUS_OK) {
-    turn.set_error(why_not_saved(type, id, slot, capacity));
+    turn.set_error(why_not_saved(type, id, slot, next_.log()));
     return {.status = status};
   }
   const std::size_t size = bytes_.size() - at;
@@ -82,13 +86,13 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const std::size_t effect_bytes =
       recorded.row_and_reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
   if (lacks_dead_letter(turn) || effect_bytes > capacity ||
-      size + effect_bytes > bytes_max / 8 * (emits ? 6 : 7)) {
-    turn.set_error(why_too_large(turn, "outputs, messages, rows and reminders"));
+      size + effect_bytes > bytes_max_of(turn, next_.log())) {
+    turn.set_error(why_too_large(turn, "state, outputs, messages, rows and reminders", next_.log()));
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
   // A record contains only whole turns. A turn that emits stays in the record that its emit ids refer to.
-  if (!emits && next_.bytes() + size + effect_bytes > capacity) append_before(at);
+  if (!emits && next_.bytes() + size + effect_bytes > next_.bytes_max() / 2) append_before(at);
   // Staged tells are counted with their true size, which is often less than half of the estimate.
   if (const std::size_t others = effect_bytes - recorded.tell_bytes(); others > 0)
     next_.add_effect_bytes(others + effects_bytes_beside);
@@ -105,7 +109,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
 void StateRecorder::note_initial_state(const Turn& turn, const void* slot, DurableState& state) {
   const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   const std::size_t at = bytes_.size();
-  if (behaviour.save(slot, next_.bytes_max() / 2, bytes_) != SHOAL_STATUS_OK) return;
+  if (behaviour.save(slot, next_.log().state_bytes_max(), bytes_) != SHOAL_STATUS_OK) return;
   state.saved_hash = state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, bytes_.size() - at},
                                 behaviour.state_version());
   bytes_.resize(at);

@@ -22,6 +22,9 @@ class PartitionWatermark {
   // The watermark by which the record at `offset` is judged. A finished offset counts as `finished_below`.
   std::int64_t at_ms(Offset offset) const { return step_at(offset)->watermark_ms; }
   Offset finished_below() const { return finished_below_; }
+  // The newest Kafka timestamp of the records so far, if the watermark does not follow from those.
+  std::int64_t timestamp_ms() const { return timestamp_ms_; }
+  void note_timestamp(std::int64_t timestamp_ms) { timestamp_ms_ = std::max(timestamp_ms_, timestamp_ms); }
 
   // Undoes the records from `offset` on, if there are any, because they are consumed again.
   void rewind(Offset offset) {
@@ -53,6 +56,7 @@ class PartitionWatermark {
 
   std::vector<Step> steps_;  // in ascending order, and never empty
   Offset finished_below_;
+  std::int64_t timestamp_ms_ = -1;
 };
 
 }  // namespace shoal::lanes

@@ -42,6 +42,7 @@ class SourcePositions {
     std::deque<Offset> above;        // the higher offsets that the log covers, in ascending order
     RecordMark last;                 // the fingerprint of the highest offset that the log covers
     std::int64_t watermark_ms = -1;  // the partition's watermark at `low`, if it has one
+    std::int64_t newest_ms = -1;  // the newest Kafka timestamp, if the log has noted that it is not `last`'s
 
     // Whether the log covers that offset.
     bool holds(Offset offset) const {
@@ -65,6 +66,9 @@ class SourcePositions {
   void set_watermark(std::uint32_t source, Partition partition, Offset low, std::int64_t watermark_ms) {
     finished_below(source, partition, low, {});
     at(source, partition).watermark_ms = watermark_ms;
+  }
+  void set_newest(std::uint32_t source, Partition partition, std::int64_t timestamp_ms) {
+    at(source, partition).newest_ms = timestamp_ms;
   }
 
   // Returns null for an unknown partition. The pointer is valid until the next partition is added.

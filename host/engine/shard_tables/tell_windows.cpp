@@ -31,6 +31,25 @@ std::int64_t TellWindows::stalled_stream_time_ms() const {
   return time_ms;
 }
 
+std::int64_t TellWindows::drained_until_ns(std::int64_t now_ns) {
+  std::int64_t until_ns = now_ns;
+  for (auto& [target, window] : windows_) {
+    if (window.first >= window.barrier) {
+      window.drained_ns = window.queue.empty() ? now_ns : window.barrier_ns;
+      window.barrier = window.next();
+      window.barrier_ns = now_ns;
+    }
+    until_ns = std::min(until_ns, window.drained_ns);
+  }
+  return until_ns;
+}
+
+void TellWindows::note_time(std::int64_t now_ns) {
+  constexpr std::int64_t stall_ns = 5'000'000'000;
+  const Window* window = is_blocked() ? oldest() : nullptr;
+  is_stalled_ = window != nullptr && now_ns - window->moved_ns >= stall_ns;
+}
+
 const TellWindows::Window* TellWindows::oldest() const {
   const Window* oldest = nullptr;
   for (const auto& [target, window] : windows_) {

@@ -38,7 +38,6 @@ inline constexpr std::size_t tell_bytes_max = 8 * 1024 * 1024;
 // The hard limit for all windows of a shard. It bounds memory use when entities in a cycle send each other
 // more and more tells.
 inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
-inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
 // Blocked shards compute their distance to an unblocked receiver from the distances that their receivers
 // report (see TellWindows::distance). If they wait for each other in a cycle, the distances keep growing, and
 // reaching this value reveals the cycle. It corresponds to "infinity" in the routing protocol RIP (RFC 2453).
@@ -97,6 +96,10 @@ class TellWindows {
     bool is_staged = false;                  // some of the tells wait for the shard's next log record
     bool is_gated = false;                   // from the last acknowledgement; see TellMark
     std::int64_t newest_ms = no_event_time;  // the highest event time since the window was last empty
+    // The tells below `barrier` were sent until `barrier_ns`, and those until `drained_ns` are acknowledged.
+    std::uint64_t barrier = 0;
+    std::int64_t barrier_ns = 0;
+    std::int64_t drained_ns = 0;
 
     bool forwards() const { return type == forward_type; }
     std::uint64_t next() const { return first + queue.size(); }
@@ -174,8 +177,14 @@ class TellWindows {
   bool admits(std::uint8_t sender_distance) const {
     return !is_blocked() || std::min(sender_distance, distance()) >= cycle_distance;
   }
+  // Whether, at the last `note_time`, a window had gone without an acknowledgement for some seconds.
+  bool is_stalled() const { return is_stalled_; }
+  void note_time(std::int64_t now_ns);
   // Returns the window that has waited longest for an acknowledgement, or null if all windows are empty.
   const Window* oldest() const;
+  // Returns a time until which all sent tells are acknowledged. Under load, that is the time of the previous
+  // call at best.
+  std::int64_t drained_until_ns(std::int64_t now_ns);
   const std::map<TellTarget, Window>& all() const { return windows_; }
   std::size_t size() const { return size_; }
   // The size of the tells, without the forwarded records.
@@ -231,6 +240,7 @@ class TellWindows {
   std::vector<journal::SourcePosition> notes_;  // the result of `take_notes`
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
+  bool is_stalled_ = false;
   std::size_t forward_bytes_ = 0;
   std::size_t forward_limit_ = SIZE_MAX;
   std::size_t holding_ = 0;  // the number of full windows

@@ -188,28 +188,42 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
       history->record(log_shard, *bytes_of_record);
       continue;
     }
-    const auto record = decoder_.decode(*bytes_of_record);
-    if (!record) {
-      report_failure(shard, "the shard stays closed, because its log holds a record that cannot be read: " +
-                                record.error().message);
-      ctx_.shards.durable(shard).is_damaged = true;
-      revoke(shard, After::nothing);
-      break;
-    }
-    if (!shard.is_open() && !shard.journal()->is_recovering()) break;
-    if (shard.journal()->skips_to(record.value()->header.sequence)) {
-      recreate(shard);  // the skipped records may have erased entities
-      break;
-    }
-    if (!shard.is_open()) {
-      shard.journal()->replayed(*record.value(), bytes_of_record->size());
-      if (is_log_too_new(shard)) break;
-      if (const auto* crashes = std::get_if<journal::Crashes>(&record.value()->body))
-        replay_crashes(ctx_, shard, *crashes);
-    }
-    shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
+    if (!replay_record(shard, *bytes_of_record)) break;
   }
   return true;
+}
+
+// Returns false if the shard needs no more of this read.
+bool DurableShards::replay_record(Shard& shard, std::string_view bytes) {
+  ShardJournal& journal = *shard.journal();
+  if (!shard.is_open() && !journal.is_recovering()) return false;
+  const auto stored = decoder_.decode(bytes);
+  if (!stored) return give_up_unreadable(shard, stored.error());
+  if (journal.skips_to(stored.value()->header.sequence)) {
+    recreate(shard);  // the skipped records may have erased entities
+    return false;
+  }
+  if (!shard.is_open()) journal.read_through(*stored.value(), bytes.size());
+  const auto joined = journal.joiner().add(*stored.value());
+  if (!joined) return give_up_unreadable(shard, joined.error());
+  const journal::Record* record = joined.value();
+  if (record == nullptr) return true;
+  if (!shard.is_open()) {
+    journal.replayed(*record);
+    if (is_log_too_new(shard)) return false;
+    if (const auto* crashes = std::get_if<journal::Crashes>(&record->body))
+      replay_crashes(ctx_, shard, *crashes);
+  }
+  shard.recovery().replay(ctx_.turn, *record, journal.joiner().bytes_or(bytes));
+  return true;
+}
+
+bool DurableShards::give_up_unreadable(Shard& shard, const Error& why) {
+  report_failure(
+      shard, "the shard stays closed, because its log holds a record that cannot be read: " + why.message);
+  ctx_.shards.durable(shard).is_damaged = true;
+  revoke(shard, After::nothing);
+  return false;
 }
 
 // Discards the shard's chunks that have not been replayed.
@@ -225,6 +239,7 @@ void DurableShards::drop_reads(journal::LogShard shard) {
 
 void DurableShards::end_read(Shard& shard) {
   if (ctx_.log_reads.end(shard.journal()->log_shard())) return;
+  shard.journal()->joiner().clear();
   if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
   fetch_or_open(shard);
 }

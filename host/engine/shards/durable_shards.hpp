@@ -102,6 +102,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
   bool poll_log();
   void replay();
   bool replay_records(Shard& shard, std::string_view& bytes);
+  bool replay_record(Shard& shard, std::string_view bytes);
+  bool give_up_unreadable(Shard& shard, const Error& why);
   void end_read(Shard& shard);
   void fetch_or_open(Shard& shard);
   void drop_reads(journal::LogShard shard);

@@ -8,6 +8,7 @@
 #include "host/engine/shard_tables/refused_emits.hpp"
 #include "host/engine/shard_tables/source_positions.hpp"
 #include "host/engine/turns/durable_turn.hpp"
+#include "host/engine/turns/letter_signature.hpp"
 #include "host/engine/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -67,6 +68,7 @@ LetterId derive_letter_id(const shoal_record& record, TypeNumber type) {
 
 DeadLetterRecord::Cause cause_of(const Turn& turn, DeadLetterReason reason, const LetterStamp& stamp) {
   DeadLetterRecord::Cause cause{*turn.entity().type, reason, turn.error(), stamp};
+  cause.secret = turn.options().letter_secret;
   const auto find = [catalogue = turn.options().catalogue](TypeNumber type) {
     const Catalogue::Entry* entry = catalogue == nullptr ? nullptr : catalogue->find(type);
     return entry == nullptr ? nullptr : entry->type.get();
@@ -82,7 +84,7 @@ DeadLetterRecord::Cause cause_of(const Turn& turn, DeadLetterReason reason, cons
   return cause;
 }
 
-DeadLetterRecord::DeadLetterRecord(const Input& input, const Cause& cause) {
+DeadLetterRecord::DeadLetterRecord(const Input& input, const Cause& cause) : secret_(cause.secret) {
   if (input.letter() != nullptr) {
     set_earlier(input.letter()->letter, cause);
   } else if (input.reply() != nullptr) {
@@ -138,14 +140,14 @@ void DeadLetterRecord::set_earlier(const Letter& earlier, const Cause& cause) {
   for (const auto& [name, value] : earlier.record.headers) {
     if (name == letter_header::reason) {
       add_cause(cause);
-    } else if (name != letter_header::error && name != emit_id_header) {
+    } else if (name != letter_header::error && name != emit_id_header && name != letter_header::signature) {
       headers_.push_back({to_bytes(name), bytes_or_null(value)});
     }
   }
 }
 
 DeadLetterRecord::DeadLetterRecord(const kafka::RecordCopy& content, const Cause& cause)
-    : key_(bytes_or_null(content.key)), value_(bytes_or_null(content.value)) {
+    : secret_(cause.secret), key_(bytes_or_null(content.key)), value_(bytes_or_null(content.value)) {
   for (const auto& [name, value] : content.headers)
     headers_.push_back({to_bytes(name), bytes_or_null(value)});
   add_cause(cause);
@@ -202,8 +204,23 @@ void DeadLetterRecord::add_header(std::string_view name, std::string_view value)
   headers_.push_back({to_bytes(name), to_bytes(value)});
 }
 
-OutboxRecord DeadLetterRecord::to(OutputIndex output, std::uint64_t tag) const {
+// An emit's id stays the last header.
+void DeadLetterRecord::sign() {
+  if (secret_.empty()) return;
+  const bool has_emit_id = to_view(headers_.back().name) == emit_id_header;
+  add_text(letter_header::signature, letter_signature(secret_, key_, value_, headers_));
+  if (has_emit_id) std::swap(headers_.back(), headers_[headers_.size() - 2]);
+}
+
+// Only hosts write the log in which a letter without a topic stays.
+OutboxRecord DeadLetterRecord::to(OutputIndex output, std::uint64_t tag) {
+  if (output != foreign_sink) sign();
   return {output, tag, key_, value_, headers_, -1};
+}
+
+kafka::RecordCopy DeadLetterRecord::copy() {
+  sign();
+  return kafka::copy_of(key_, value_, headers_, -1);
 }
 
 DeadLetterEntry entry_of(const kafka::RecordCopy& record) {

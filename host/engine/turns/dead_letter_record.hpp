@@ -42,6 +42,7 @@ class DeadLetterRecord {
     LetterStamp stamp{};
     std::string_view message{};      // the message name of a record or a tell, which `type` may not know
     std::string_view sender_type{};  // that of a tell
+    std::string_view secret{};       // signs the letter; empty for none
   };
 
   // The arguments must outlive this object. The letter of a forwarded record is that of the record itself. So
@@ -64,17 +65,19 @@ class DeadLetterRecord {
   void drop_value();
   // Returns the record to produce to the topic `output`. `tag` is a correlation id that comes back in Kafka's
   // delivery report. The result is valid until this object changes.
-  OutboxRecord to(OutputIndex output, std::uint64_t tag) const;
-  kafka::RecordCopy copy() const { return kafka::copy_of(key_, value_, headers_, -1); }
+  OutboxRecord to(OutputIndex output, std::uint64_t tag);
+  kafka::RecordCopy copy();
 
  private:
   void set_earlier(const Letter& earlier, const Cause& cause);
   void set_record(const shoal_record& record, const Cause& cause);
   void set_tell(const Envelope& tell, const Cause& cause);
   void set_reply(const AskReply& reply, const Cause& cause);
+  void sign();
   void add_cause(const Cause& cause);
   void add_entity_type(const Cause& cause);
 
+  std::string_view secret_;
   shoal_bytes key_{};
   shoal_bytes value_{};
   std::deque<std::string> texts_;  // the headers' values that this object has computed

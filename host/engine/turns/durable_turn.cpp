@@ -21,12 +21,11 @@ std::string_view DurableTurn::emit_id(std::uint32_t index) {
   return id_;
 }
 
-shoal_status DurableTurn::persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event,
-                                  std::size_t bytes_max) {
+shoal_status DurableTurn::persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event) {
   if (!takes_events_ || slot_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
   const modules::Behaviour& behaviour = type_->behaviour;
   if (index >= behaviour.event_count()) return SHOAL_STATUS_INVALID_ARGUMENT;
-  if (event.size > bytes_max - std::min(bytes_max, bytes_.size())) return SHOAL_STATUS_TOO_LARGE;
+  if (event.size > bytes_max_ - std::min(bytes_max_, bytes_.size())) return SHOAL_STATUS_TOO_LARGE;
   events_.push_back({index, bytes_.size(), event.size});
   bytes_.insert(bytes_.end(), event.data, event.data + event.size);
   const shoal_phase phase = turn.phase;
@@ -40,11 +39,10 @@ shoal_status DurableTurn::persist(shoal_turn& turn, std::uint32_t index, shoal_b
   return SHOAL_STATUS_FAILED;
 }
 
-shoal_status DurableTurn::set_reminder(std::string_view entity, const shoal_reminder& reminder,
-                                       std::size_t bytes_max) {
+shoal_status DurableTurn::set_reminder(std::string_view entity, const shoal_reminder& reminder) {
   const std::string_view name = to_view(reminder.name);
   const std::size_t content_bytes = reminder_content_header_bytes + reminder.continuation.payload.size;
-  if (!has_capacity(entity.size() + name.size() + content_bytes, bytes_max)) return SHOAL_STATUS_TOO_LARGE;
+  if (!has_capacity(entity.size() + name.size() + content_bytes)) return SHOAL_STATUS_TOO_LARGE;
   content_.clear();
   append_content({reminder.interval_ms, reminder.continuation.id, to_view(reminder.continuation.payload)},
                  content_);
@@ -52,9 +50,8 @@ shoal_status DurableTurn::set_reminder(std::string_view entity, const shoal_remi
   return SHOAL_STATUS_OK;
 }
 
-shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_view name,
-                                          std::size_t bytes_max) {
-  if (!has_capacity(entity.size() + name.size(), bytes_max)) return SHOAL_STATUS_TOO_LARGE;
+shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_view name) {
+  if (!has_capacity(entity.size() + name.size())) return SHOAL_STATUS_TOO_LARGE;
   change_reminder(entity, {name, journal::reminder_cancelled, {}});
   return SHOAL_STATUS_OK;
 }
@@ -73,7 +70,7 @@ void DurableTurn::set_alarm(std::string_view entity, std::int64_t time_ms) {
 }
 
 shoal_status DurableTurn::add_tell(std::size_t bytes) {
-  if (bytes > tell_bytes_each_max) return SHOAL_STATUS_TOO_LARGE;
+  if (message_bytes_ + bytes > bytes_max_) return SHOAL_STATUS_TOO_LARGE;
   if (record_ == nullptr && !has_kept_record_ &&
       windows_->bytes() + message_bytes_ + bytes > tell_overdraft_bytes_max)
     return SHOAL_STATUS_OVERLOADED;
@@ -96,8 +93,8 @@ void DurableTurn::restart() {
 }
 
 // `bytes` is the size of a reminder's id, name and content.
-bool DurableTurn::has_capacity(std::size_t bytes, std::size_t bytes_max) const {
-  return bytes_.size() + reminder_bytes_ + bytes + logged_row_bytes_beside <= bytes_max;
+bool DurableTurn::has_capacity(std::size_t bytes) const {
+  return bytes_.size() + reminder_bytes_ + bytes + logged_row_bytes_beside <= bytes_max_;
 }
 
 // Only the last change of each reminder counts.

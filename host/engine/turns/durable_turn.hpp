@@ -37,8 +37,10 @@ class DurableTurn {
     std::size_t size;
   };
 
-  // `reminders` are the reminders of the entity's shard, and must outlive the turn.
-  void begin(const Reminders& reminders) {
+  // `reminders` are the reminders of the entity's shard, and must outlive the turn. `bytes_max` limits its
+  // events and reminders, and its tells. The recorder limits the sum of all effects.
+  void begin(const Reminders& reminders, std::size_t bytes_max) {
+    bytes_max_ = bytes_max;
     reminders_ = &reminders;
     slot_ = nullptr;
     takes_events_ = false;
@@ -84,19 +86,19 @@ class DurableTurn {
 
   // Records an event and applies it to the entity. On an error nothing is recorded. If the entity's `apply`
   // failed, the turn must fail, even if the behaviour ignores the status.
-  // `index` is as in `Event`. `bytes_max`, here and below, limits the turn's events and reminders together.
-  shoal_status persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event, std::size_t bytes_max);
+  // `index` is as in `Event`.
+  shoal_status persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event);
 
   // Buffers a new reminder. Returns TOO_LARGE if the turn would exceed its limit.
-  shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder, std::size_t bytes_max);
+  shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder);
   // Buffers the cancellation of a reminder. Returns TOO_LARGE if the turn would exceed its limit.
-  shoal_status cancel_reminder(std::string_view entity, std::string_view name, std::size_t bytes_max);
+  shoal_status cancel_reminder(std::string_view entity, std::string_view name);
   // Buffers the entity's alarm, unless it has one that is no later.
   void set_alarm(std::string_view entity, std::int64_t time_ms);
   // Sets the shard's buffers of unacknowledged tells, which limit the turn's tells. `windows` must outlive
   // the turn.
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }
-  // Accounts for a tell of that size. Returns TOO_LARGE if the tell exceeds the size limit, and OVERLOADED if
+  // Accounts for a tell of that size. Returns TOO_LARGE at the turn's limit, and OVERLOADED if
   // the shard has reached its hard limit of unacknowledged tells. The hard limit does not apply to a Kafka
   // record's turn or to the replies to its ordered asks, because the shard has stopped consuming by then.
   shoal_status add_tell(std::size_t bytes);
@@ -148,6 +150,7 @@ class DurableTurn {
     return {view(change.at, change.name_size), change.due_ms,
             view(change.at + change.name_size, change.content_size)};
   }
+  std::size_t bytes_max() const { return bytes_max_; }
   // The size of the events, rows and reminders.
   std::size_t bytes() const { return bytes_.size() + rows_.bytes(); }
   // An upper bound on the size of the rows and reminders in a log record.
@@ -182,7 +185,7 @@ class DurableTurn {
     std::int64_t due_ms;
   };
 
-  bool has_capacity(std::size_t bytes, std::size_t bytes_max) const;
+  bool has_capacity(std::size_t bytes) const;
   std::string_view view(std::size_t at, std::size_t size) const {
     return {reinterpret_cast<const char*>(bytes_.data()) + at, size};
   }
@@ -190,6 +193,7 @@ class DurableTurn {
   const modules::EntityType* type_ = nullptr;
   const Reminders* reminders_ = nullptr;
   const TellWindows* windows_ = nullptr;
+  std::size_t bytes_max_ = 0;
   void* slot_ = nullptr;
   bool takes_events_ = false;
   bool has_failed_ = false;

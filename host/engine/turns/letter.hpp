@@ -46,6 +46,7 @@ inline constexpr std::string_view shard = "shoal-shard";
 inline constexpr std::string_view asked_id = "shoal-asked-id";
 inline constexpr std::string_view reminder = "shoal-reminder";
 inline constexpr std::string_view caused_by = "shoal-caused-by";
+inline constexpr std::string_view signature = "shoal-signature";  // see letter_signature.hpp
 }  // namespace letter_header
 
 enum class LetterKind : std::uint8_t {
@@ -68,7 +69,8 @@ struct Letter {
   LetterId id{};
   LetterOrder order{};
   LetterKind kind = LetterKind::record;
-  bool is_truncated = false;  // the letter can be discarded, but not replayed
+  bool is_truncated = false;  // the letter cannot be replayed as it is
+  bool is_unsigned = false;   // any producer may have written it
   std::string type{};
   std::string entity{};     // empty for a record without a key
   std::uint32_t shard = 0;  // only for an emit, whose receiver is a shard

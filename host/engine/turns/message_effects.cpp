@@ -52,6 +52,11 @@ Receipt receipt_of(std::uint32_t flags) {
   return SHOAL_STATUS_UNAVAILABLE;
 }
 
+[[gnu::noinline]] shoal_status refuse_size(Turn& turn, std::string_view limit) {
+  turn.explain_refusal(limit);
+  return SHOAL_STATUS_TOO_LARGE;
+}
+
 [[gnu::noinline]] shoal_status refuse_request_id(Turn& turn, std::uint64_t bytes) {
   turn.explain_refusal(
       fmt::format("request_id has {} bytes, but the limit is {}", bytes, request_id_bytes_max));
@@ -174,7 +179,8 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
   if (message->request_id.size > request_id_bytes_max) [[unlikely]]
     return refuse_request_id(turn, message->request_id.size);
-  if (message->body.size > body_bytes_max) return SHOAL_STATUS_TOO_LARGE;
+  if (message->body.size > body_bytes_max) [[unlikely]]
+    return refuse_size(turn, "a message can have 1 MiB");
   const Catalogue::Entry* entry = turn.options_.catalogue->find_receiver(to_view(message->type));
   if (entry == nullptr) [[unlikely]]
     return refuse_type(turn, to_view(message->type));
@@ -219,11 +225,15 @@ shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
     const Catalogue::Entry& entry = turn.options_.catalogue->at(parts.type);
     const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
     const auto status = turn.durable_->add_tell(Envelope::size_of(parts) + names + tell_bytes_beside);
+    if (status == SHOAL_STATUS_TOO_LARGE)
+      return refuse_size(turn,
+                         "the turn's tells exceed journal.turn_size_max, or 1 MiB in cluster version 1");
     if (status != SHOAL_STATUS_OK) return status;
-  } else if (parts.body.size > tell_bytes_each_max) {
-    return SHOAL_STATUS_TOO_LARGE;
+    turn.begin_sending();
+    turn.options_.outgoing->add_unbounded(parts);
+    return SHOAL_STATUS_OK;
   }
-  turn.holds_record_ = turn.durable_ == nullptr;
+  turn.holds_record_ = true;
   turn.begin_sending();
   return turn.options_.outgoing->add(parts) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
 }

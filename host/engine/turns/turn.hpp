@@ -72,6 +72,7 @@ class Turn {
     std::uint64_t host_number = 0;       // identifies this run of the host
     const Hosts* hosts = nullptr;        // resolves other hosts' reply tokens; null without a cluster
     const Replicas* replicas = nullptr;  // null if no type reads a replica
+    std::string_view letter_secret{};    // signs dead letters; empty for none
   };
 
   // Everything that the options point to must outlive this object.

@@ -149,9 +149,9 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_STASH)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.changes_.stash) return SHOAL_STATUS_INVALID_ARGUMENT;
-    // ForwardRun limits the forwarded records, which hold back their senders while they are stashed.
-    const bool is_forwarded = turn.message() != nullptr && turn.message()->is_forward();
-    if (!is_forwarded && !turn.entity_.retained.has_capacity_for(turn.message_bytes()))
+    // Reliable input is limited before its turn, and waits in Kafka or at its sender.
+    const bool is_reliable = turn.input().is_for<PartitionOffset>() || turn.input().is_for<TellWindow>();
+    if (!is_reliable && !turn.entity_.retained.has_capacity_for(turn.message_bytes()))
       return SHOAL_STATUS_OVERLOADED;
     turn.change().stash = true;
     return SHOAL_STATUS_OK;
@@ -167,7 +167,7 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_PERSIST)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
-    return turn.durable_->persist(turn.abi_, event_index, event, events_bytes_max);
+    return turn.durable_->persist(turn.abi_, event_index, event);
   }
 
   static shoal_status set_reminder(const shoal_turn* abi, const shoal_reminder* reminder) {
@@ -179,7 +179,7 @@ struct TurnEffects {
                           turn.entity_.type->behaviour.takes_reminders();
     if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
     if (reminder->continuation.payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-    return turn.durable_->set_reminder(to_view(abi->entity_id), *reminder, events_bytes_max);
+    return turn.durable_->set_reminder(to_view(abi->entity_id), *reminder);
   }
 
   static shoal_status cancel_reminder(const shoal_turn* abi, shoal_bytes name) {
@@ -187,7 +187,7 @@ struct TurnEffects {
     Turn& turn = of(abi);
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
     if (!is_timer_name(name)) return SHOAL_STATUS_INVALID_ARGUMENT;
-    return turn.durable_->cancel_reminder(to_view(abi->entity_id), to_view(name), events_bytes_max);
+    return turn.durable_->cancel_reminder(to_view(abi->entity_id), to_view(name));
   }
 
   static shoal_status set_alarm(const shoal_turn* abi, std::int64_t time_ms) {

@@ -13,8 +13,6 @@ namespace shoal::lanes {
 
 const shoal_effects& turn_effects();
 
-// the limit for one turn's events and reminders together
-inline constexpr std::size_t events_bytes_max = 1024 * 1024;
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
 inline constexpr std::string_view traceparent_header = "traceparent";
 

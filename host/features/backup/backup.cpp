@@ -19,6 +19,7 @@
 #include "host/storage/journal.hpp"
 #include "host/storage/log_wait.hpp"
 #include "journal/application_type.hpp"
+#include "journal/notes.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -105,10 +106,14 @@ Result<Seeks> relocate(Bookmarks& sources, const ImportOptions& options, Importe
   return seeks;
 }
 
-Result<void> write_journal(control::Journal& journal, const ImportOptions& options, const Manifest& manifest,
+Result<void> write_journal(control::Journal& journal, const config::Config& config,
+                           const ImportOptions& options, const Manifest& manifest,
                            const control::JournalImport& plan, const Seeks& seeks) {
   control::LogWait progress(control::backup_log_timeout_ms);
   SHOAL_TRY(log, journal.begin_import(plan, progress.waker()));
+  SHOAL_TRYV(control::accept_loss(journal, config.cluster, ""));
+  if (options.omits_application)
+    SHOAL_TRYV(journal.write_note(journal::version_note, manifest.cluster_version));
   return fill_logs(*log, options.directory, manifest, seeks,
                    [&progress](std::uint64_t done) { return progress.wait(done); });
 }
@@ -223,7 +228,7 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
   }
   SHOAL_TRY(seeks, imported.is_by_timestamp ? relocate(*sources, options, imported) : Seeks());
   if (options.is_dry_run) return imported;
-  Result<void> done = write_journal(*journal, options, manifest, plan, seeks);
+  Result<void> done = write_journal(*journal, config, options, manifest, plan, seeks);
   if (done && sources) done = sources->commit(manifest.bookmarks);
   if (done) done = journal->finish_import();
   if (done) return imported;

@@ -12,6 +12,8 @@
 #include "host/features/backup/erasures.hpp"
 #include "host/features/backup/export_files.hpp"
 #include "journal/crc32c.hpp"
+#include "journal/fragments.hpp"
+#include "journal/lane_log.hpp"
 #include "shoal/base/descriptor.hpp"
 
 namespace shoal::backup {
@@ -74,6 +76,7 @@ struct ExportWriter::Log {
   const lanes::LogOwnership no_ownership{{}};
   lanes::Positions positions{no_ownership};
   Erasures erasures;
+  journal::RecordJoiner joiner;
 };
 
 // The draft of the manifest keeps a second export out of the directory.
@@ -116,16 +119,18 @@ void ExportWriter::begin(const std::string& type, journal::LogShard shard) {
 void ExportWriter::record(journal::LogShard shard, std::string_view bytes) {
   if (!status_) return;
   Log& log = *logs_.at(shard);
-  const Result<const journal::Record*> record = decoder_.decode(bytes);
+  Result<const journal::Record*> record = decoder_.decode(bytes);
+  if (record && log.file.records == 0) log.file.first = record.value()->header.sequence;
+  if (record) record = log.joiner.add(*record.value());
   if (!record) {
     status_ = error(ErrorCode::refused, "shard {} of {}: {}", shard.shard.value, log.file.type,
                     record.error().message);
     return;
   }
-  if (log.file.records == 0) log.file.first = record.value()->header.sequence;
+  append(log, bytes);
+  if (record.value() == nullptr) return;
   add_positions(record.value()->body, log.positions);
   log.erasures.note(*record.value());
-  append(log, bytes);
 }
 
 void ExportWriter::append(Log& log, std::string_view record) {
@@ -152,15 +157,31 @@ Result<void> ExportWriter::scrub(Log& log) {
   if (std::rename(path.c_str(), original.c_str()) != 0) return file_error(path, "cannot be renamed");
   const ExportedLog whole = std::exchange(log.file, {log.file.type, log.file.shard, log.file.first});
   std::string bytes;
-  SHOAL_TRYV(read_log_file(original, whole, [&](const journal::Record& record) {
-    const journal::RecordBody body = log.erasures.scrubbed(record);
-    journal::RecordHeader header = record.header;
-    header.kind = journal::kind_of(body);
+  journal::Epoch epoch;
+  const auto write = [&](const journal::RecordBody& body) {
+    const journal::Sequence next{log.file.first.value + log.file.records};
     bytes.assign(journal::encoded_bytes(body), '\0');
-    journal::encode(header, body, bytes.data());
+    journal::encode({log.file.log_shard(), epoch, next, journal::kind_of(body)}, body, bytes.data());
     append(log, bytes);
+  };
+  // `renew` keeps the numbering where fewer fragments are left.
+  const auto fill_until = [&](std::uint64_t sequence) {
+    while (log.file.first.value + log.file.records < sequence) write(journal::Renew{});
+  };
+  SHOAL_TRYV(read_log_file(original, whole, [&](const journal::Record& stored) -> Result<void> {
+    epoch = stored.header.epoch;
+    SHOAL_TRY(record, log.joiner.add(stored));
+    if (record == nullptr) return success();
+    fill_until(record->header.sequence.value);
+    const journal::RecordBody body = log.erasures.scrubbed(*record);
+    if (journal::encoded_bytes(body) <= journal::with_headroom(journal::record_bytes_max_default)) {
+      write(body);
+    } else {
+      journal::for_each_fragment(record->header, body, journal::record_bytes_max_default, write);
+    }
     return status_;
   }));
+  fill_until(whole.first.value + whole.records);
   flush(log);
   if (::unlink(original.c_str()) != 0) return file_error(original, "cannot be removed");
   return status_;

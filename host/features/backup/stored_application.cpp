@@ -51,13 +51,14 @@ Result<application::StoredHistory> history_in(const std::filesystem::path& direc
                stored.error().message);
 }
 
-Result<void> check_cluster_version(control::ApplicationLogs& logs) {
+Result<cluster::Version> check_cluster_version(control::ApplicationLogs& logs) {
   application::HistoryReader reader;
   control::LogWait wait;
-  if (!logs.read(journal::revisions_shard, reader, wait)) return success();
+  if (!logs.read(journal::revisions_shard, reader, wait)) return 0U;
   const Result<application::StoredHistory> stored = reader.result();
-  if (!stored) return success();
-  return check_versions(stored.value().history, cluster::this_build(), "the journal");
+  if (!stored || stored.value().history.empty()) return 0U;
+  SHOAL_TRYV(check_versions(stored.value().history, cluster::this_build(), "the journal"));
+  return stored.value().history.back().cluster_version;
 }
 
 std::optional<ExportedRevision> summary_of(const application::History& history) {

@@ -19,9 +19,10 @@ Result<application::StoredHistory> history_in(control::Journal& journal);
 Result<application::StoredHistory> history_in(const std::filesystem::path& directory,
                                               const Manifest& manifest);
 
-// Fails with bad_config if this build does not support the journal's cluster version. It writes nothing, and
-// accepts unreadable revisions, so that a damaged journal can still be inspected and repaired.
-Result<void> check_cluster_version(control::ApplicationLogs& logs);
+// Returns the journal's cluster version, and fails with bad_config if this build does not support it. It
+// writes nothing, and returns 0 for unreadable revisions, so that a damaged journal can still be inspected
+// and repaired.
+Result<cluster::Version> check_cluster_version(control::ApplicationLogs& logs);
 
 // Returns nullopt for an empty history.
 std::optional<ExportedRevision> summary_of(const application::History& history);

@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "host/features/dead_letters/letter_expiry.hpp"
 #include "host/features/dead_letters/letter_requests.hpp"
 #include "host/features/dead_letters/recent_letters.hpp"
 #include "host/features/dead_letters/retained_letters.hpp"
@@ -33,6 +34,7 @@ const LetterParts& add_dead_letters(HostParts& host, const EntityCalls& calls) {
                  });
   });
   host.features.on_stop("a request about dead letters", [&requests] { requests.stop(); });
+  add_letter_expiry(host, parts);
   return parts;
 }
 

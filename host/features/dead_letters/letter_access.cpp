@@ -4,12 +4,16 @@
 #include <limits>
 #include <utility>
 
+#include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/engine/turns/letter_signature.hpp"
 #include "host/features/dead_letters/retained_letters.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::control {
 namespace {
+
+namespace letter_header = lanes::letter_header;
 
 Error unreadable_topic(const std::string& topic, const Error& cause) {
   return error(
@@ -43,6 +47,11 @@ Result<void> LetterAccess::read(LetterRanges& ranges, const LetterVisitor& visit
   if (ranges.is_log()) return read_retained(parts_, ranges, visit);
   if (!outputs_->dead_letters.contains(ranges.store))
     return error(ErrorCode::invalid_argument, "{} is not a dead-letter topic of this host", ranges.store);
+  if (const auto read = application::read_keys(config_->node.module_key_file); read) {
+    secrets_ = read.value();
+  } else {
+    return error(ErrorCode::unavailable, read.error().message);
+  }
   if (const auto done = topics_.read(ranges, visit); !done)
     return unreadable_topic(ranges.store, done.error());
   return success();
@@ -55,15 +64,28 @@ bool LetterAccess::retains(const std::string& type) const {
   return !routes.find(number, number) || std::ranges::any_of(routes.of_sources, lacks_topic);
 }
 
-lanes::Letter LetterAccess::parse(kafka::RecordCopy record) const {
+lanes::Letter LetterAccess::parse(kafka::RecordCopy record, const LetterPlace& place) const {
+  const bool is_unsigned = !secrets_.empty() && !place.store.starts_with(log_store_prefix) &&
+                           !lanes::is_signed_letter(record, secrets_);
   const std::int64_t timestamp_ms = record.timestamp_ms;
   lanes::Letter letter = lanes::read_letter(std::move(record)).value_or(lanes::Letter{});
   letter.record.timestamp_ms = timestamp_ms;
+  letter.is_unsigned = is_unsigned;
   if (std::ranges::count(config_->types, letter.type, &config::EntityType::name) > 0) return letter;
   for (const config::EntityType& type : config_->types) {
     if (log_name_of(*config_, type.name) == letter.type) letter.type = type.name;
   }
   return letter;
+}
+
+bool LetterAccess::needs_consent(const lanes::Letter& letter, const LetterPlace& place) const {
+  if (!letter.is_unsigned) return false;
+  const config::Source* source = source_of_letter(*config_, letter);
+  if (source == nullptr || letter.kind != lanes::LetterKind::record) return true;
+  const std::string topic(letter.header(letter_header::source_topic).value_or(""));
+  // A source that chooses among messages does so again (see letter_preparation.hpp).
+  return sources::dead_letter_topic(*source, topic) != place.store ||
+         (source->messages.empty() && letter.message != source->message);
 }
 
 Result<std::vector<lanes::LetterResult>> LetterAccess::deliver(
@@ -85,6 +107,26 @@ Error LetterAccess::unanswered(const lanes::Letter& letter) const {
                "a shard of type {} has not answered for its dead letters: 'shoal why' names the cause, and "
                "--type or --id selects others",
                issuer == letter.type ? issuer : letter.type + " or " + issuer);
+}
+
+// Several sources may read a topic, with different groups and messages.
+const config::Source* source_of_letter(const config::Config& config, const lanes::Letter& letter) {
+  if (letter.kind != lanes::LetterKind::record && letter.kind != lanes::LetterKind::reply) return nullptr;
+  if (!letter.number(letter_header::source_offset)) return nullptr;
+  const std::string topic(letter.header(letter_header::source_topic).value_or(""));
+  const auto matches = [&topic](const std::string& named) {
+    return config::is_topic_pattern(named) ? config::TopicPattern(named).matches(topic) : named == topic;
+  };
+  const auto likeness = [&letter](const config::Source& source) {
+    return std::pair(letter.header(letter_header::source_group) == source.group,
+                     letter.message == source.message);
+  };
+  const config::Source* best = nullptr;
+  for (const config::Source& source : config.sources) {
+    if (source.type != letter.type || std::ranges::none_of(source.topics, matches)) continue;
+    if (best == nullptr || likeness(source) > likeness(*best)) best = &source;
+  }
+  return best;
 }
 
 std::size_t letter_bytes(const kafka::RecordCopy& record) {

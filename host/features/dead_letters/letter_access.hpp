@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "host/application/stored_history.hpp"
 #include "host/features/dead_letters/lane/letter_delivery.hpp"
 #include "host/features/dead_letters/letter_parts.hpp"
 #include "host/features/dead_letters/letter_topics.hpp"
@@ -31,7 +32,9 @@ class LetterAccess {
 
   // A record that is not one of Shoal's dead letters yields a letter without a type. A renamed type gets its
   // current name.
-  lanes::Letter parse(kafka::RecordCopy record) const;
+  lanes::Letter parse(kafka::RecordCopy record, const LetterPlace& place) const;
+  // Whether the letter is unsigned, and would do more than a producer to its source's topic can.
+  bool needs_consent(const lanes::Letter& letter, const LetterPlace& place) const;
   Result<std::vector<lanes::LetterResult>> deliver(
       lanes::LetterAction action, const std::shared_ptr<const std::vector<lanes::Letter>>& letters) const;
   // The error for a letter whose outcome is `retry`.
@@ -45,7 +48,11 @@ class LetterAccess {
   const std::shared_ptr<const config::Config> config_ = parts_.config->get();
   const std::shared_ptr<const sources::OutputTopics> outputs_ = parts_.outputs->get();
   LetterTopics topics_{*config_};
+  application::SigningKeys secrets_;  // read with each topic
 };
+
+// Returns null if the letter has no Kafka record, or if no source reads that record's topic any longer.
+const config::Source* source_of_letter(const config::Config& config, const lanes::Letter& letter);
 
 // The size of a record's key, value and headers, including the headers' overhead in memory.
 std::size_t letter_bytes(const kafka::RecordCopy& record);

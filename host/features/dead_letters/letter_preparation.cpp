@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "host/config/topic_pattern.hpp"
 #include "host/engine/turns/replayed_letter.hpp"
 #include "host/sources/blocking_preparer.hpp"
 #include "host/sources/source_message.hpp"
@@ -13,27 +12,6 @@ namespace shoal::control {
 namespace {
 
 namespace letter_header = lanes::letter_header;
-
-// Returns null if the letter has no Kafka record, or if no source reads that record's topic any longer.
-// Several sources may, with different groups and messages.
-const config::Source* source_of_letter(const config::Config& config, const lanes::Letter& letter) {
-  if (letter.kind != lanes::LetterKind::record && letter.kind != lanes::LetterKind::reply) return nullptr;
-  if (letter.is_truncated || !letter.number(letter_header::source_offset)) return nullptr;
-  const std::string topic(letter.header(letter_header::source_topic).value_or(""));
-  const auto matches = [&topic](const std::string& named) {
-    return config::is_topic_pattern(named) ? config::TopicPattern(named).matches(topic) : named == topic;
-  };
-  const auto likeness = [&letter](const config::Source& source) {
-    return std::pair(letter.header(letter_header::source_group) == source.group,
-                     letter.message == source.message);
-  };
-  const config::Source* best = nullptr;
-  for (const config::Source& source : config.sources) {
-    if (source.type != letter.type || std::ranges::none_of(source.topics, matches)) continue;
-    if (best == nullptr || likeness(source) > likeness(*best)) best = &source;
-  }
-  return best;
-}
 
 bool lacks_derived_id(const config::Source& source, const lanes::Letter& letter) {
   return letter.kind == lanes::LetterKind::record &&
@@ -70,10 +48,14 @@ Result<void> prepare_letter(const LetterParts& parts, const config::Source& sour
                  "{}; try again later, or select other dead letters with --id or --cause",
                  reason.error().message);
   }
-  if (const modules::MessageType* message = preparer.message_of(record))
-    letter.set_header(letter_header::message, message->name);
+  const modules::MessageType* message = preparer.message_of(record);
+  if (message != nullptr) letter.set_header(letter_header::message, message->name);
   letter.set_header(letter_header::format, source.format);
-  if (reason.value() == lanes::DeadLetterReason::crashed) {
+  // An unsigned letter must not choose another message or entity than its record does.
+  const bool is_confirmed = reason.value() == lanes::DeadLetterReason::none && message != nullptr &&
+                            (is_null(record.entity_id) || lacks_derived_id(source, letter) ||
+                             to_view(record.entity_id) == letter.entity);
+  if (reason.value() == lanes::DeadLetterReason::crashed || (letter.is_unsigned && !is_confirmed)) {
     letter.entity.clear();
   } else if (lacks_derived_id(source, letter)) {
     letter.entity = to_view(record.entity_id);
@@ -99,7 +81,7 @@ Result<void> prepare_letters(const LetterParts& parts, const LetterAccess& acces
   std::map<const config::Source*, sources::BlockingPreparer> preparers;
   for (lanes::Letter& letter : letters) {
     const config::Source* source = source_of_letter(access.config(), letter);
-    if (source == nullptr) continue;
+    if (source == nullptr || letter.is_truncated) continue;
     if (!sources::preparation_of(*source).is_needed() && !letter.header(letter_header::format)) continue;
     const auto known = outcomes.find(letter.id);
     if (known != outcomes.end() && (known->second == settled || known->second == obsolete)) continue;

@@ -10,6 +10,7 @@
 #include "host/api/json_text.hpp"
 #include "host/api/letter_causes.hpp"
 #include "host/features/dead_letters/letter_access.hpp"
+#include "host/features/dead_letters/letter_originals.hpp"
 #include "host/features/dead_letters/letter_preparation.hpp"
 #include "journal/crc32c.hpp"
 
@@ -107,7 +108,7 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
   const auto read = access.read(cursor, [&](LetterPlace place, std::optional<kafka::RecordCopy> record) {
     if (places.size() == management::letters_per_request_max || bytes >= letter_request_bytes) return false;
     if (!record) return true;
-    lanes::Letter letter = access.parse(std::move(*record));
+    lanes::Letter letter = access.parse(std::move(*record), place);
     if (!matches(scan, failure_of_letter(letter, ""), letter.record.timestamp_ms)) return true;
     bytes += letter_bytes(letter.record);
     letters->push_back(std::move(letter));
@@ -121,6 +122,8 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
   }
   SHOAL_TRY(results, access.deliver(lanes::LetterAction::check, letters));
   mark_late_letters(access, *letters, places, results);
+  SHOAL_TRYV(find_originals(access, *letters,
+                            [](lanes::Letter& letter, const shoal_record&) { letter.is_truncated = false; }));
   std::map<std::string, Result<lanes::Catalogue::Entry>> types;
   for (std::size_t i = 0; i < places.size(); ++i) {
     const lanes::Letter& letter = (*letters)[i];
@@ -129,7 +132,8 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     if (results[i].outcome == LetterOutcome::no_receiver && is_unaddressed(access.config(), letter))
       results[i].outcome = LetterOutcome::pending;
     if (!types.contains(letter.type)) types.emplace(letter.type, parts.find_type(letter.type));
-    const std::string_view obstacle = obstacle_of(letter, results[i].outcome, types.at(letter.type));
+    std::string_view obstacle = obstacle_of(letter, results[i].outcome, types.at(letter.type));
+    if (obstacle.empty() && access.needs_consent(letter, places[i])) obstacle = "unsigned";
     auto cause = cause_of(failure_of_letter(letter, obstacle));
     if (!scan.cause.empty() && cause.cause != scan.cause) continue;
     management::PendingLetter pending = pending_letter(letter, places[i]);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/features/dead_letters/letter_access.hpp"
+#include "host/features/dead_letters/letter_originals.hpp"
 #include "host/features/dead_letters/letter_preparation.hpp"
 #include "host/process/clock.hpp"
 
@@ -15,6 +16,8 @@ namespace {
 
 using lanes::LetterAction;
 using lanes::LetterOutcome;
+
+constexpr std::size_t originals_per_request_max = 4;  // each may have many megabytes
 
 struct NamedLetter {
   std::vector<LetterPlace> copies;  // only the first one is read
@@ -130,14 +133,22 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
   management::SettledBatch settled;
   const auto letters = std::make_shared<std::vector<lanes::Letter>>();
   std::vector<std::uint32_t> indexes;
+  std::size_t originals = 0;
   for (std::uint32_t index = 0; index < named.size(); ++index) {
-    if (named[index].record) {
-      letters->push_back(access.parse(std::move(*named[index].record)));
-      indexes.push_back(index);
-    } else {
+    if (!named[index].record) {
       ++(named[index].is_expired ? settled.skipped : settled.already_settled);
+      continue;
     }
+    const LetterPlace& place = named[index].copies.front();
+    lanes::Letter& letter = letters->emplace_back(access.parse(std::move(*named[index].record), place));
+    indexes.push_back(index);
+    if (action != LetterAction::replay) continue;
+    if (batch.allows_unsigned.value_or(false)) letter.is_unsigned = false;
+    if (access.needs_consent(letter, place)) letter = {};  // it is skipped, like a foreign record
+    if (names_original(access.config(), letter) && ++originals == originals_per_request_max)
+      named.resize(index + 1);
   }
+  if (action == LetterAction::replay) SHOAL_TRYV(find_originals(access, *letters, restore_letter));
   std::set<std::size_t> unaddressed;
   for (std::size_t i = 0; i < letters->size(); ++i) {
     if (is_unaddressed(access.config(), (*letters)[i])) unaddressed.insert(i);

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "host/kafka/producer.hpp"
-#include "host/kafka/record_scan.hpp"
 #include "host/sources/output_topics.hpp"
 
 namespace shoal::control {
@@ -46,6 +45,19 @@ Result<std::uint32_t> LetterTopics::partition_count(const std::string& topic) {
   return partition_counts_[topic];
 }
 
+Result<void> LetterTopics::scan(std::span<const kafka::ScanStart> starts,
+                                const kafka::ScanVisitor& visit) const {
+  return kafka::scan_records(kafka_, client_id_, starts, visit, letter_kafka_timeout);
+}
+
+Result<std::optional<std::chrono::milliseconds>> LetterTopics::retention(const std::string& topic) {
+  SHOAL_TRY(count, partition_count(topic));
+  if (count > 0) {
+    if (auto found = client_->retention(topic, letter_kafka_timeout)) return found;
+  }
+  return std::optional<std::chrono::milliseconds>(std::chrono::days(7));
+}
+
 Result<LetterRanges> LetterTopics::extent(const std::string& topic) {
   SHOAL_TRY(count, partition_count(topic));
   std::vector<kafka::TopicPartition> partitions;
@@ -78,7 +90,7 @@ Result<std::vector<LetterTopics::Marks>> LetterTopics::read_marks(const LetterRa
     }
     return kafka::ScanStep::next;
   };
-  SHOAL_TRYV(kafka::scan_records(kafka_, client_id_, starts, take, letter_kafka_timeout));
+  SHOAL_TRYV(scan(starts, take));
   for (Marks& of_range : marks) std::ranges::sort(of_range, std::greater(), &Mark::begin);
   return marks;
 }
@@ -115,7 +127,7 @@ Result<void> LetterTopics::read(LetterRanges& ranges, const LetterVisitor& visit
     if (!is_read) range.begin = offset;
     return is_read && offset + 1 < range.end ? kafka::ScanStep::next : kafka::ScanStep::stop;
   };
-  return kafka::scan_records(kafka_, client_id_, starts, take, letter_kafka_timeout);
+  return scan(starts, take);
 }
 
 Result<void> LetterTopics::prepare_marks() {

@@ -12,11 +12,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "host/config/config.hpp"
 #include "host/features/dead_letters/letter_places.hpp"
+#include "host/kafka/record_scan.hpp"
 #include "host/kafka/topics.hpp"
 
 namespace shoal::control {
@@ -30,6 +32,12 @@ class LetterTopics {
   Result<LetterRanges> extent(const std::string& topic);
   // Advances each range past what was read, which is at most 250,000 records or 128 MiB in all.
   Result<void> read(LetterRanges& ranges, const LetterVisitor& visit);
+
+  // See TopicClient::retention. If it cannot be read, the result is Kafka's default.
+  Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic);
+  // These two work on any topic. One that does not exist has no partitions.
+  Result<std::uint32_t> partition_count(const std::string& topic);
+  Result<void> scan(std::span<const kafka::ScanStart> starts, const kafka::ScanVisitor& visit) const;
 
   // Creates the settled topic, unless it exists.
   Result<void> prepare_marks();
@@ -45,7 +53,6 @@ class LetterTopics {
   };
   using Marks = std::vector<Mark>;
 
-  Result<std::uint32_t> partition_count(const std::string& topic);
   // Returns the marks that overlap each range, by descending `begin`.
   Result<std::vector<Marks>> read_marks(const LetterRanges& ranges);
   // Requires: the offsets ascend from call to call, because marks that lie behind are removed.

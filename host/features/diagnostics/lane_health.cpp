@@ -127,6 +127,12 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
          .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
          .type = type.name});
   }
+  if (const std::uint64_t full = type.sum(&lanes::TypeCounters::shards_full_of_letters); full > 0) {
+    issues.push_back(
+        {.code = "dead_letters_full",
+         .message = fmt::format("type {}: {} of its shards accept no reliable tells", type.name, full),
+         .type = type.name});
+  }
   add_request_window_warning(type, issues);
   add_row_warnings(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {

@@ -50,6 +50,8 @@ const char* name_of(journal::RecordKind kind) {
       return "change_times";
     case journal::RecordKind::watermarks:
       return "watermarks";
+    case journal::RecordKind::fragment:
+      return "fragment";
   }
   return "unknown";
 }
@@ -267,6 +269,10 @@ struct AddBody {
                             {"partitions_ms", marks.partitions_ms},
                             {"input_ms", marks.input_ms},
                             {"output_ms", marks.output_ms}};
+  }
+  void operator()(const journal::Fragment& fragment) const {
+    object["offset"] = fragment.offset;
+    object["bytes"] = fragment.bytes.size();
   }
   void operator()(const journal::Crashes& record) const {
     lanes::CrashList crashes;

@@ -11,7 +11,7 @@
 #include "host/engine/turns/last_turn.hpp"
 #include "host/engine/turns/stored_record.hpp"
 #include "host/modules/bounded_writer.hpp"
-#include "journal/lane_log.hpp"
+#include "journal/fragments.hpp"
 
 namespace shoal::rehearsal {
 
@@ -125,8 +125,8 @@ void EntityRun::destroy() {
 void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms) {
   outputs_ = {};
   outputs_.outgoing.set_ask_capacity(UINT32_MAX);
-  durable_.begin(reminders_);
-  durable_.rows().begin(rows_, journal::record_bytes_max_default / 2);
+  durable_.begin(reminders_, journal::joined_record_bytes_max);
+  durable_.rows().begin(rows_, journal::joined_record_bytes_max);
   durable_.set_kept_record();  // exempts tells from the limit of a shard's unacknowledged ones
   turn_.emplace(lanes::Turn::Options{.sinks = &version_.sinks,
                                      .catalogue = &version_.catalogue,

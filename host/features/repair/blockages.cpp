@@ -14,6 +14,7 @@
 #include "host/features/repair/lane/skip_run.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
+#include "host/process/clock.hpp"
 
 namespace shoal::control {
 
@@ -27,7 +28,8 @@ constexpr std::size_t skip_command_bytes_max = 1'000;
 struct SkipAdvice {
   std::string_view code;
   lanes::EnumSet<BlockageKind> kinds;
-  bool is_added = false;  // nothing else reports this issue
+  bool is_added = false;         // nothing else reports this issue
+  bool is_of_old_tells = false;  // only for a stash that has held tells for node.progress_warning
 };
 
 constexpr SkipAdvice skip_advice[] = {
@@ -41,6 +43,7 @@ constexpr SkipAdvice skip_advice[] = {
     {.code = "dead_letters_rejected", .kinds = {BlockageKind::letters}},
     {.code = "turns_retried", .kinds = {BlockageKind::turn}},
     {.code = "records_stashed", .kinds = {BlockageKind::stash}},
+    {.code = "tells_stashed", .kinds = {BlockageKind::stash}, .is_added = true, .is_of_old_tells = true},
 };
 
 std::string effect_of_skipping(const lanes::BlockageName& name) {
@@ -183,14 +186,17 @@ void serve_blockages(const HostParts& host, const LetterParts& parts, const mana
 
 // Gives each issue about one of the type's blockages the command that skips it, and adds the issues that only
 // blockages cause.
-void add_skip_commands(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+void add_skip_commands(const lanes::OpenType& type, std::int64_t old_before_ms,
+                       std::vector<management::HealthIssue>& issues) {
   std::vector<lanes::Blockage> all;
   for (const auto& counters : type.counters)
     std::ranges::move(counters->blockages.all(), std::back_inserter(all));
   for (const SkipAdvice& advice : skip_advice) {
     std::vector<lanes::Blockage> own;
-    std::ranges::copy_if(all, std::back_inserter(own),
-                         [&](const lanes::Blockage& one) { return advice.kinds.has(one.name.kind); });
+    std::ranges::copy_if(all, std::back_inserter(own), [&](const lanes::Blockage& one) {
+      const bool is_old = one.tells_since_ms != 0 && one.tells_since_ms < old_before_ms;
+      return advice.kinds.has(one.name.kind) && (is_old || !advice.is_of_old_tells);
+    });
     if (own.empty()) continue;
     if (advice.is_added) {
       management::HealthIssue added{
@@ -212,7 +218,8 @@ void add_skip_commands(const lanes::OpenType& type, std::vector<management::Heal
 void add_blockages(HostParts& host, const LetterParts& letters) {
   add_blockage_routes(host.routes, std::bind_front(serve_blockages, std::cref(host), std::cref(letters)));
   host.health.add_warnings([&host](HostHealth::Issues& issues) {
-    for (const auto& type : host.types.all()) add_skip_commands(*type, issues);
+    const std::int64_t old_before_ms = process::unix_ms() - host.config.get()->node.progress_warning_ms;
+    for (const auto& type : host.types.all()) add_skip_commands(*type, old_before_ms, issues);
   });
 }
 

@@ -1,7 +1,6 @@
 #include "host/features/repair/source_operations.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <utility>
 
@@ -10,28 +9,11 @@
 #include "host/features/repair/pipeline_reset.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
-#include "host/modules/module_file.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/sources/partition_name.hpp"
+#include "host/sources/saved_seeks.hpp"
 
 namespace shoal::control {
-
-namespace {
-
-Result<void> write_paused(const std::filesystem::path& file, const std::set<std::string>& names) {
-  const std::filesystem::path beside = file.string() + ".new";
-  std::ofstream out(beside);
-  for (const std::string& name : names) out << name << '\n';
-  out.close();
-  std::error_code failed;
-  if (out && modules::sync_path(beside)) {
-    std::filesystem::rename(beside, file, failed);
-    if (!failed) return modules::sync_path(file.parent_path());
-  }
-  return error(ErrorCode::failed, "cannot write {}, so nothing was changed: check its disk", file.string());
-}
-
-}  // namespace
 
 SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control)
     : parts_(parts), control_(control) {
@@ -46,6 +28,12 @@ SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control
 SourceOperations::~SourceOperations() {
   is_stopping_ = true;
   seeker_.drain();
+}
+
+void SourceOperations::poll() {
+  for (const std::string& name : std::exchange(paused_, parts_.lanes->paused_sources())) {
+    if (!paused_.contains(name)) sources::forget_seeks(*parts_.config->get(), name);
+  }
 }
 
 Result<SourceSeek::Source> SourceOperations::find(const std::string& source) const {
@@ -88,10 +76,13 @@ void SourceOperations::change_paused(std::function<void(std::set<std::string>&)>
   const bool is_queued = control_.put([this, change = std::move(change), done] {
     std::set<std::string> paused = parts_.lanes->paused_sources();
     change(paused);
-    if (const auto written = write_paused(process::paused_sources_file(*parts_.config->get()), paused);
+    std::string text;
+    for (const std::string& name : paused) text += name + '\n';
+    if (const auto written = process::replace_file(process::paused_sources_file(*parts_.config->get()), text);
         !written)
       return done(written.error());
     parts_.lanes->set_paused_sources(paused);
+    poll();
     done(management::SourceNames{{paused.begin(), paused.end()}});
   });
   if (!is_queued) done(error(ErrorCode::overloaded, "the control queue is full: try again"));
@@ -148,7 +139,9 @@ void SourceOperations::reset(management::PipelineReset reset,
 
 void add_source_operations(HostParts& host) {
   const SourceSeek::Parts parts{&host.config, &host.lanes, &host.types, host.sources, host.store};
-  add_source_routes(host.routes, host.features.make<SourceOperations>(parts, host.control));
+  auto& operations = host.features.make<SourceOperations>(parts, host.control);
+  add_source_routes(host.routes, operations);
+  host.features.on_poll([&operations](Features::Clock::time_point) { operations.poll(); });
 }
 
 }  // namespace shoal::control

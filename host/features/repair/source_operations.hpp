@@ -32,8 +32,12 @@ class SourceOperations final : public management::SourcesApi {
   void inspect(const std::string& source, management::Callback<management::SourceOnHost> done) override;
   void seek(management::Seek seek, management::Callback<management::SourceOnHost> done) override;
   void reset(management::PipelineReset reset, management::Callback<management::PipelineOnHost> done) override;
+  // Forgets the saved seeks of the sources that have been resumed. [control]
+  void poll();
 
  private:
+  std::set<std::string> paused_;  // as of the last `poll`
+
   template <class T>
   void run_on_seek_thread(std::function<T()> work, management::Callback<T> done);
   Result<SourceSeek::Source> find(const std::string& source) const;

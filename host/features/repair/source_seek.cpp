@@ -14,6 +14,7 @@
 #include "host/features/repair/lane/source_commands.hpp"
 #include "host/features/repair/shard_reset.hpp"
 #include "host/sources/partition_name.hpp"
+#include "host/sources/saved_seeks.hpp"
 
 namespace shoal::control {
 
@@ -21,22 +22,6 @@ namespace {
 
 Error of_partition(const lanes::PartitionState& partition, const std::string& why) {
   return error(ErrorCode::unavailable, "{}: {}", sources::name_of(partition.topic, partition.partition), why);
-}
-
-// Returns what would undo a seek of the source, or an empty string. The cases mirror
-// StartOffsets::beginnings.
-std::string seek_warning(const config::Config& config, const config::Source& source) {
-  if (durability_of(config, source.type) != config::Durability::none) return "";
-  if (source.offsets == config::OffsetStorage::none) {
-    return fmt::format("the seek is lost if {} before you resume, because the source has offsets = \"none\"",
-                       config.cluster.is_on() ? "a shard moves or its host restarts" : "the host restarts");
-  }
-  const bool has_own_start = source.start != config::Start::committed || !source.start_offsets.empty();
-  if (!has_own_start || config.cluster.is_on() || source.joins_group()) return "";
-  return fmt::format(
-      "the seek is lost if the host restarts before you resume, because the source's `{}` applies at each "
-      "start",
-      source.start_offsets.empty() ? "start" : "start_offsets");
 }
 
 }  // namespace
@@ -61,6 +46,8 @@ management::SourceOnHost SourceSeek::run() {
   Result<void> result = plan(outcome);
   if (result && request_.applies && (!moves_.empty() || !outcome.reset_shards.empty()))
     result = apply(outcome.reset_shards);
+  // A shard may yet move here, so the targets of all partitions are saved.
+  if (result && request_.applies) result = sources::save_seeks(*config_, source(), targets_);
   if (!result) outcome.obstacle = result.error().message;
   return outcome;
 }
@@ -92,7 +79,9 @@ Result<void> SourceSeek::check_source() const {
 
 Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
   SHOAL_TRYV(check_source());
-  outcome.warning = seek_warning(*config_, source());
+  if (config_->cluster.is_on() && source().offsets == config::OffsetStorage::none &&
+      durability_of(*config_, source().type) == config::Durability::none)
+    outcome.warning = "add no new host before you resume, because the source has offsets = \"none\"";
   const std::vector<kafka::TopicPartition> all = parts_.sources->partitions_of(index_);
   if (all.empty()) return success();
   SHOAL_TRY(client, kafka::TopicClient::create(config_->kafka, "shoal-" + config_->node.name + "-seek"));
@@ -101,6 +90,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
   };
   SHOAL_TRY(targets, sources::seek_targets(request_, all, find));
   outcome.partition_count = targets.size();
+  targets_ = targets;
   SHOAL_TRY(partitions, inspect());
   for (const lanes::PartitionState& partition : partitions) {
     const auto target = targets.find({partition.topic, partition.partition});
@@ -109,7 +99,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
     outcome.partitions.back().target = target->second.value;
     moves_.push_back({partition, target->second});
   }
-  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets, find, outcome.warning));
+  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets, find));
   for (const auto& [partition, to] : moves_) {
     if (!partition.unseekable.empty()) return of_partition(partition, partition.unseekable);
     if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
@@ -123,8 +113,8 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
 
 // The entities of a timed type are erased with their whole pipeline, before the seek (see
 // pipeline_reset.hpp).
-Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets, const sources::FindOffsets& find,
-                                     std::string& warning) const {
+Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets,
+                                     const sources::FindOffsets& find) const {
   const auto refuse = [this](const std::string& why) {
     return error(ErrorCode::refused,
                  "{0}: to reprocess the whole pipeline, run 'shoal source pause {1}' and 'shoal source seek "
@@ -156,10 +146,6 @@ Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets, const 
                       "earlier records show that they may have run",
                       name, first.value));
     }
-    if (source().time.kind == config::RecordTime::timestamp || partition.processed_until_ms < 0) continue;
-    warning =
-        "if the topic was truncated and its Kafka timestamps are out of order, records that have run may run "
-        "again: check that each new offset is that of a new record";
   }
   return success();
 }

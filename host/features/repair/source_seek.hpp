@@ -60,8 +60,7 @@ class SourceSeek {
   const config::Source& source() const { return *settings_; }
   Result<std::vector<lanes::PartitionState>> inspect() const;
   Result<void> check_source() const;
-  Result<void> check_timed(const sources::SeekTargets& targets, const sources::FindOffsets& find,
-                           std::string& warning) const;
+  Result<void> check_timed(const sources::SeekTargets& targets, const sources::FindOffsets& find) const;
   Result<void> plan(management::SourceOnHost& outcome);
   Result<void> plan_reset(const sources::SeekTargets& targets, management::SourceOnHost& outcome) const;
   Result<void> apply(const std::vector<std::uint32_t>& reset_shards) const;
@@ -74,6 +73,7 @@ class SourceSeek {
   const config::Pipeline pipeline_ = pipeline_of(*config_, settings_->type);
   const management::Seek& request_;
   const std::atomic<bool>& is_stopping_;
+  sources::SeekTargets targets_;
   std::vector<Move> moves_;
 };
 

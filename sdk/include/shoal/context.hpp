@@ -193,7 +193,7 @@ class Context {
     require(turn_.effects->emit(&turn_, &abi), "emit to sink", sink);
   }
 
-  // Sends a message without waiting for a reply. A tell to a durable type is reliable and limited to 512 KiB:
+  // Sends a message without waiting for a reply. A tell to a durable type is reliable:
   // it takes effect exactly once and in order if the sender is durable, and at least once if it is sent from
   // the turn of a record. Any other tell is delivered at most once.
   template <class T>

@@ -102,6 +102,13 @@ class Host {
         "' needs a bundle: load the .shoal file that shoal_add_module() builds with BUNDLE DATA");
   }
 
+  // Returns the absolute path of a directory for what the module can fetch or compute again, which outlasts a
+  // restart. The module has to create it and to bound its size. The result is empty in a test and in a plan.
+  // [any-thread]
+  std::string_view cache_directory() const {
+    return abi_->cache_directory != nullptr ? abi_->cache_directory : "";
+  }
+
   // The host's allocator, which accounts its allocations to this module. [any-thread]
   const shoal_allocator& allocator() const { return abi_->allocator; }
 

@@ -61,6 +61,7 @@ class Bundles(TillCase):
             "4096 entries": archive({f"data/{number}": b"" for number in range(4096)}),
             "module.so.*twice": archive({"./module.so": b""}),
             "currency.txt.*directory": archive({"data/currency.txt/x": b""}),
+            "caf.*none of": archive({"caf\udce9": b""}),
             "README.*none of": archive({"README": b""}),
             'module.so" is missing': archive({"module.so": None}),
             "libfees.so.*missing.*module.so": archive({FEES: None}),

@@ -133,18 +133,20 @@ class Erase(unittest.TestCase):
         start_again("365d")
         self.assertEqual(names, self.rows(host))
 
-        # The loader has no source and is younger, so it shows that the rows are old enough to expire.
+        # The loader has no source, but any record could lead to a tell to it.
         self.assertEqual(0, host.shoal("source", "pause", "rows")[0])
         put(names, "second")
         host.stop()  # a second kill would start crash tracing, which delays expiry by a minute
-        with unittest.mock.patch.dict(os.environ, SHOAL_TYPES__LOADER__ERASE_AFTER="1s"):
+        keys = {"SHOAL_TYPES__LOADER__ERASE_AFTER": "1s", "SHOAL_NODE__PROGRESS_WARNING": "1s"}
+        with unittest.mock.patch.dict(os.environ, keys):
             start_again("1s")
         self.assertEqual(204, host.ask("loader", "l", "load", {"first": 0, "count": 0, "bytes": 0})[0])
-        host.wait(lambda: host.get("/v1/entities/loader/l")[0] == 404, "the loader expires")
-        self.assertEqual(0, expired())
+        host.wait(lambda: "expiry_delayed" in host.shoal("why")[1], "the delay is reported", 120, every=0.5)
+        self.assertEqual((0, 200), (expired(), host.get("/v1/entities/loader/l")[0]))
 
         self.assertEqual(0, host.shoal("source", "resume", "rows")[0])
         host.wait(lambda: expired() >= len(names), "the rows expire")
+        host.wait(lambda: host.get("/v1/entities/loader/l")[0] == 404, "the loader expires")
         host.wait_finished(len(names))
         self.assertEqual(([], len(names)), (self.rows(host), expired()))
         host.kill()

@@ -52,6 +52,16 @@ class Connection(RegistryCase):
         self.probe()
         self.expect_why("cannot be reached")
 
+    def test_a_restart_during_an_outage_keeps_the_known_schemas(self):
+        self.start()
+        self.probe()
+        self.expect(*self.probes)
+        self.assertEqual(0, self.host.stop())
+        self.registry.close()
+        self.produce(framed(1, avro(1)))
+        self.host.start_ready()
+        self.expect(*self.probes * 2)
+
     def test_a_silent_registry_times_out_and_does_not_delay_a_stop(self):
         released = threading.Event()
         self.addCleanup(released.set)

@@ -160,6 +160,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.on_issue = [this](const lanes::PartitionEvent& issue) { on_lane_event(issue); };
   options.lease = milliseconds(500);
   options.checkpoint_bytes = 20'000;
+  if (around_.plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   options.clock.context = &state;
   options.clock.steady = [](void* lane) { return static_cast<LaneState*>(lane)->host->steady_ns(); };
   options.clock.wall = [](void* lane) {
@@ -175,7 +176,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(around_.plan.handover_ms);
   auto lane = lanes::make_lane(std::move(options));
-  if (auto log = logs_.open()) lane->use_log(std::move(log));
+  if (auto log = logs_.open(HostLogs::For::lane)) lane->use_log(std::move(log));
   return lane;
 }
 
@@ -197,7 +198,7 @@ void Host::make_reconciler() {
   options.config.handover_timeout_ms = around_.plan.handover_ms;
   if (!around_.plan.warms_up) options.config.warm_up_ms = 0;
   options.lanes = &*group_;
-  options.log = logs_.open();
+  options.log = logs_.open(HostLogs::For::coordinator);
   options.send = [this](const cluster::Profile& to, std::string_view bytes) {
     around_.world.send(node_, to.uid, std::make_shared<const std::string>(bytes));
   };

@@ -15,6 +15,7 @@ namespace shoal::sim::hosts {
 
 namespace {
 
+constexpr std::size_t fragment_bytes = 128;
 constexpr std::uint32_t first_worker_partition = 2 * shard_count + 1;
 constexpr std::uint32_t worker_partitions = worker_types.size() * worker_count;
 
@@ -24,6 +25,7 @@ SharedJournal::SharedJournal(const Plan& plan)
     : kind(plan.log),
       bug(plan.bug),
       record_bytes(plan.workload == Workload::floods ? pipelines::flood_record_bytes : 64 * 1024),
+      has_fragments(plan.has_fragments),
       partition_count(first_worker_partition + (plan.has_workers ? worker_partitions : 0)) {
   kafka.first_partitions = {
       {type_names[1], 0}, {type_names[2], shard_count}, {host_sharding::coordinator_type, 2 * shard_count}};
@@ -43,7 +45,9 @@ HostLogs::HostLogs(SharedJournal& journal, Chance& chance)
       process_(++journal.process_count),
       storage_(journal.disk.process(process_)) {}
 
-std::unique_ptr<journal::LaneLog> HostLogs::open() {
+std::unique_ptr<journal::LaneLog> HostLogs::open(For use) {
+  const std::size_t record_bytes =
+      journal_.has_fragments && use == For::lane ? fragment_bytes : journal_.record_bytes;
   if (journal_.kind == LogKind::none) return nullptr;
   const auto random = [&chance = chance_] { return 1 + chance.below(UINT64_MAX); };
   if (journal_.kind == LogKind::kafka) {
@@ -53,7 +57,8 @@ std::unique_ptr<journal::LaneLog> HostLogs::open() {
     options.owner = journal::OwnerId{random()};
     options.random = random;
     options.journal_of = [](const std::string&) { return std::optional(journal::JournalId{7}); };
-    options.record_bytes_max = journal_.record_bytes;
+    options.memory = &journal_.memory;
+    options.record_bytes_max = record_bytes;
     options.chunk_bytes = 2'048;
     options.wake = [] {};
     if (journal_.bug == HostsBug::paced_commit_overtaken) client->alternate_producers();
@@ -67,7 +72,8 @@ std::unique_ptr<journal::LaneLog> HostLogs::open() {
   options.log.data.segment_bytes = 2 * journal_.record_bytes;
   options.log.data.spare_segments_max = 1;
   options.log.data.random = random;
-  options.record_bytes_max = journal_.record_bytes;
+  options.log.memory = &journal_.memory;
+  options.record_bytes_max = record_bytes;
   options.chunk_bytes = 2'048;
   options.ahead = std::launch::deferred;
   options.wake = [] {};

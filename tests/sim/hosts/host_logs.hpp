@@ -21,6 +21,8 @@ struct SharedJournal {
   LogKind kind;
   HostsBug bug;
   std::size_t record_bytes;
+  bool has_fragments;
+  journal::LogMemory memory;  // never lags, and must still admit every claim
   MemoryDisk disk;
   std::uint32_t partition_count;
   MemoryKafka kafka{partition_count};
@@ -32,7 +34,8 @@ class HostLogs {
   HostLogs(SharedJournal& journal, Chance& chance);
 
   // The log does not outlive this, and is there for every later call. Null without a journal.
-  std::unique_ptr<journal::LaneLog> open();
+  enum class For : std::uint8_t { lane, coordinator };
+  std::unique_ptr<journal::LaneLog> open(For use);
   // One step of the log that was opened as that one. False: it had nothing to do.
   bool work(std::size_t log);
   // Kafka fails one of the next writes. A file log is not affected.

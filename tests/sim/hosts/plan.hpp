@@ -44,8 +44,9 @@ struct Plan {
   bool is_paced = true;  // the Kafka log commits with the default `latency`, instead of at once
   Workload workload = Workload::messages;
   bool replaces_module = false;
-  bool has_workers = false;   // the hosts also run the `worker_types`; requires a journal
-  bool has_replicas = false;  // "board" is replicated, and the other types read it; requires workers
+  bool has_workers = false;    // the hosts also run the `worker_types`; requires a journal
+  bool has_replicas = false;   // "board" is replicated, and the other types read it; requires workers
+  bool has_fragments = false;  // most turns span several log records
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   std::int64_t handover_ms = handover_timeout_ms;
   bool warms_up = true;

@@ -239,6 +239,12 @@ const std::vector<Scenario>& pipeline_runs() {
   static const std::vector<Scenario> all = {
       {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},
       {"pipelines_with_faults", run_with_faults, 30, 0, true, Workload::pipelines},
+      {.name = "fragments_with_faults",
+       .play = run_with_faults,
+       .seeds = 24,
+       .nodes = 0,
+       .workload = Workload::pipelines,
+       .has_fragments = true},
       {"floods_with_faults", run_with_faults, 4, 0, true, Workload::floods},
       {"retries_with_faults", run_with_faults, 20, 0, true, Workload::retries},
       {"growth_with_joins_and_leaves", run_gently, 4, 0, true, Workload::growth},

@@ -19,6 +19,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.replaces_module = scenario.replaces_module;
   plan.has_workers = scenario.has_workers;
   plan.has_replicas = scenario.has_replicas;
+  plan.has_fragments = scenario.has_fragments;
   plan.handover_ms = scenario.handover_ms;
   plan.warms_up = scenario.warms_up && (scenario.nodes != 0 || seed / 3 % 2 == 1);
   if (scenario.nodes == 0 && plan.warms_up) plan.standbys = static_cast<std::uint8_t>((seed + 2) % 3);

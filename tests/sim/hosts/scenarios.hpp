@@ -22,6 +22,7 @@ struct Scenario {
   bool has_workers = false;
   bool has_replicas = false;
   bool warms_up = true;  // a random run does so for half of the seeds
+  bool has_fragments = false;
 };
 
 inline Scenario without_warm_ups(Scenario scenario) {

@@ -18,6 +18,8 @@ const char* name_of(LaneBug bug) {
                                 "stores_uncounted",
                                 "tells_before_counting",
                                 "leases_by_steady_clock",
+                                "applies_half_turns",
+                                "emits_before_last_fragment",
                                 "forgets_open_asks",
                                 "forgets_outcomes",
                                 "forgets_letter_bodies",

@@ -21,27 +21,29 @@ enum class LaneBug : std::uint8_t {
   stores_uncounted,         // a state is in the state store before its record counts
   tells_before_counting,    // a tell to another shard leaves before its record counts
   leases_by_steady_clock,   // a lease ends by the steady clock alone, which misses a suspension
-  forgets_open_asks,        // the asks in a log are not read
-  forgets_outcomes,         // the outcomes of requests in a log are not read
-  forgets_letter_bodies,    // a dead letter that is read from a log has no body
-  forgets_ask_order,        // an ordered ask that is read from a log becomes an ordinary one
-  ends_before_checkpoint,   // a generation ends when no entity is on it any more
-  keeps_erased_states,      // the state store ignores tombstones
-  trusts_old_store,         // a state store that is older than the log is not emptied
-  skips_fence,              // the former owner's transactional producer is not fenced
-  reads_mark_before_fence,  // a shard's mark is read while that producer can still commit
-  splits_turns,             // a transaction is committed between two emits of a turn
-  forgets_producer_id,      // a checkpoint loses the transactional id
-  trusts_lost_marks,        // a missing mark is taken to mean that a commit has failed
-  takes_foreign_marks,      // the marks of another journal are used
-  overtakes_retries,        // an entity's later input runs while its retried turn waits
-  ignores_stalled_outputs,  // a shard runs asks although it is at its limit of stalled outputs
-  forgets_retry_for,        // a retrying ask that is read from a log becomes an ordinary one
-  changes_request_ids,      // the log's identity, of which request ids are made, changes when it is read
-  reads_ahead_uncommitted,  // a reader gets a record as soon as its owner has appended it
-  reads_ahead_voided,       // a reader keeps a record of an epoch that the next claim has ended before it
-  reads_ahead_no_erasures,  // a reader misses erasures
-  drops_held_records,       // the rest of a batch is not fetched again after the circuit breaker has opened
+  applies_half_turns,       // a turn whose last fragment is missing changes its entity, without its effects
+  emits_before_last_fragment,  // a turn is taken for committed as soon as its first fragment is
+  forgets_open_asks,           // the asks in a log are not read
+  forgets_outcomes,            // the outcomes of requests in a log are not read
+  forgets_letter_bodies,       // a dead letter that is read from a log has no body
+  forgets_ask_order,           // an ordered ask that is read from a log becomes an ordinary one
+  ends_before_checkpoint,      // a generation ends when no entity is on it any more
+  keeps_erased_states,         // the state store ignores tombstones
+  trusts_old_store,            // a state store that is older than the log is not emptied
+  skips_fence,                 // the former owner's transactional producer is not fenced
+  reads_mark_before_fence,     // a shard's mark is read while that producer can still commit
+  splits_turns,                // a transaction is committed between two emits of a turn
+  forgets_producer_id,         // a checkpoint loses the transactional id
+  trusts_lost_marks,           // a missing mark is taken to mean that a commit has failed
+  takes_foreign_marks,         // the marks of another journal are used
+  overtakes_retries,           // an entity's later input runs while its retried turn waits
+  ignores_stalled_outputs,     // a shard runs asks although it is at its limit of stalled outputs
+  forgets_retry_for,           // a retrying ask that is read from a log becomes an ordinary one
+  changes_request_ids,         // the log's identity, of which request ids are made, changes when it is read
+  reads_ahead_uncommitted,     // a reader gets a record as soon as its owner has appended it
+  reads_ahead_voided,          // a reader keeps a record of an epoch that the next claim has ended before it
+  reads_ahead_no_erasures,     // a reader misses erasures
+  drops_held_records,  // the rest of a batch is not fetched again after the circuit breaker has opened
 };
 
 inline constexpr std::array all_lane_bugs = {

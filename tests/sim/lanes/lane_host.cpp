@@ -161,6 +161,7 @@ bool LaneWorld::Host::open_log() {
   options.log.data.segment_bytes = world_.plan_.segment_bytes;
   options.log.data.spare_segments_max = 1;
   options.log.data.random = [this] { return world_.ids_(); };
+  options.log.memory = &world_.memory_;
   options.record_bytes_max = world_.plan_.record_bytes;
   options.chunk_bytes = 512;
   options.gather_bytes = 512;
@@ -176,6 +177,7 @@ bool LaneWorld::Host::open_log() {
   SpoiledLog::Options spoiled{world_.plan_.bug,
                               &world_.void_records_,
                               &world_.read_ahead_,
+                              world_.plan_.has_fragments ? &world_.fragmented_ : nullptr,
                               &world_.topics_,
                               world_.plan_.has_store ? world_.stores_[directory_].get() : nullptr,
                               [this] { maybe_stop_lane(); },
@@ -216,6 +218,7 @@ void LaneWorld::Host::make_lane() {
   if (plan.has_tiny_bounds && plan.bug != LaneBug::ignores_stalled_outputs)
     options.stalled_bytes = tiny_stalled_bytes;
   if (plan.has_tiny_bounds) options.held_bytes_max = 2'000;
+  if (plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   if (plan.cuts_replays) options.replay_slice = {};
   if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
   options.clock = {read_steady, read_wall, wait, this, read_boot};

@@ -54,7 +54,8 @@ struct LanePlan {
   bool has_floods = false;              // among the pipelines
   bool has_retrying_asks = false;       // likewise
   std::size_t record_bytes = 8 * 1024;  // of a log
-  std::uint64_t records_max = 60;       // of sources
+  bool has_fragments = false;  // most turns are larger than that, and each fragment is a commit of its own
+  std::uint64_t records_max = 60;  // of sources
   std::int64_t lease_ms = 48;
   std::int64_t longer_lease_ms = 0;   // of every other host; 0: all have the same
   std::uint64_t stops_a_pause = 20;   // of a lane, about, if nothing is calm

@@ -112,6 +112,14 @@ TEST(BugInBounds, AnAskThatRunsWhileOutputsAreStalledIsCaught) {
   expect_caught_in_pipelines(LaneBug::ignores_stalled_outputs, "stalled", run_lane_stalls);
 }
 
+TEST(BugInFragments, HalfATurnThatIsAppliedIsCaught) {
+  expect_caught_in_pipelines(LaneBug::applies_half_turns, "", run_lane_fragments);
+}
+
+TEST(BugInFragments, AnEmitThatLeavesBeforeTheLastFragmentIsCaught) {
+  expect_caught_in_pipelines(LaneBug::emits_before_last_fragment, "emit ", run_lane_fragments);
+}
+
 TEST(BugInTransactions, AMissingFenceIsCaught) {
   expect_caught_in_transactions(LaneBug::skips_fence, "repeated");
 }

@@ -319,6 +319,19 @@ LaneRun run_lane_standbys(std::uint64_t seed, LaneBug bug, std::ostream* trace) 
   return run(plan, seed);
 }
 
+LaneRun run_lane_fragments(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = seed % 7 == 0 ? plan_of_pipelines(seed / 7, trace) : plan_of(seed / 2, LaneBug::none);
+  plan.has_fragments = plan.has_crashes = true;
+  plan.record_bytes = 128;
+  plan.standbys = seed % 2 == 0 ? 2 : 0;
+  plan.is_exactly_once = seed % 7 == 3;
+  plan.has_erasures = seed % 7 == 5;
+  plan.starts_max += 8;
+  plan.bug = bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lanes_without_bug(std::uint64_t seed, LaneBug bug) { return run(plan_of(seed, bug), seed); }
 
 }  // namespace shoal::sim

@@ -45,6 +45,8 @@ LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug b
                               std::ostream* trace = nullptr);
 // Hosts read ahead before they take the shards. The seeds take turns at all the kinds of run above.
 LaneRun run_lane_standbys(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// Most turns and checkpoints span several log records. Every other seed has standbys.
+LaneRun run_lane_fragments(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

@@ -431,7 +431,8 @@ LaneRun LaneWorld::run() {
           read_ahead_.continued,
           skips_,
           stalls_,
-          type_counters_->breaker_trips};
+          type_counters_->breaker_trips,
+          fragmented_.torn};
 }
 
 }  // namespace shoal::sim

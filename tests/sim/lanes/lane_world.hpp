@@ -46,6 +46,7 @@ struct LaneRun {
   std::uint64_t skips = 0;      // that were confirmed as complete
   std::uint64_t stalls = 0;     // how often a shard has reached its limit of stalled outputs
   std::uint64_t breaker_trips = 0;
+  std::uint64_t torn = 0;  // recoveries whose log has ended inside a record
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
@@ -137,6 +138,8 @@ class LaneWorld {
   std::uint64_t skips_ = 0;
   VoidRecords void_records_;
   ReadAheadRecords read_ahead_;
+  FragmentedRecords fragmented_;
+  journal::LogMemory memory_;                                  // never lags, and must still admit every claim
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were
   std::unique_ptr<MemoryDisk> disk_;
   std::vector<std::unique_ptr<MachineStates>> stores_;  // by data directory

@@ -228,6 +228,23 @@ TEST(LaneWorld, HoldsWhenStandbysTakeOver) {
   EXPECT_GT(continued, 4 * seeds);
 }
 
+TEST(LaneWorld, HoldsWhenTurnsSpanSeveralRecords) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_fragments(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = seed_count({.regular = 200, .sampled = 20});
+  std::uint64_t torn = 0;
+  for (const std::uint64_t seed : seed_batch(seeds)) {
+    const LaneRun run = run_lane_fragments(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    torn += run.torn;
+  }
+  std::cout << seeds << " seeds, " << torn << " logs that ended inside a record\n";
+  EXPECT_GT(torn, seeds / 10);
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

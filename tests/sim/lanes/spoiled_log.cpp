@@ -1,5 +1,6 @@
 #include "tests/sim/lanes/spoiled_log.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -117,6 +118,7 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   if (options_.bug >= LaneBug::reads_ahead_uncommitted && only_changes_state(body))
     options_.ahead->appended.try_emplace({shard, own.last.value}, bytes_of(header, body));
   spoil_counting(shard, body);
+  if (kind_of(body) == RecordKind::fragment) note_appended(own, {header, body});
   // So the look at the clock comes after it, and is late where the lane stands in between.
   if (options_.bug == LaneBug::leases_after_commit) {
     log_->submit();
@@ -125,6 +127,28 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   const Sequence last = own.last;
   options_.at_call();
   return last;
+}
+
+void SpoiledLog::note_appended(Own& own, const Record& record) {
+  if (!is_dead_) log_->submit();
+  const Record* whole = own.appended.add(record).value();
+  if (whole == nullptr) return;
+  own.last_fragments[whole->header.sequence.value] = record.header.sequence.value;
+  RecordBody half = whole->body;
+  if (auto* turn = std::get_if<TurnRecord>(&half)) turn->effects = {};
+  if (auto* states = std::get_if<States>(&half)) states->effects = {};
+  if (effects_of(half) != nullptr)
+    options_.fragmented->halves[{record.header.shard, whole->header.sequence.value}] =
+        bytes_of(whole->header, half);
+}
+
+void SpoiledLog::note_read(Own& own, std::string_view records) {
+  while (const auto bytes = take_record(records)) {
+    const Record& record = *decoder_.decode(*bytes).value();
+    const auto* fragment = std::get_if<Fragment>(&record.body);
+    if (fragment != nullptr && fragment->offset == 0) own.torn_from = record.header.sequence.value;
+    if (own.read.add(record).value() != nullptr) own.torn_from = 0;
+  }
 }
 
 void SpoiledLog::spoil_counting(LogShard shard, const RecordBody& body) {
@@ -247,7 +271,13 @@ void SpoiledLog::committed(const Committed& outcome) {
   trace("counts " + std::to_string(outcome.shard.type.value % 10) + "/" +
         std::to_string(outcome.shard.shard.value) + " " + std::to_string(outcome.epoch.value) + ":" +
         std::to_string(outcome.through.value));
-  listener_->committed(outcome);
+  Committed told = outcome;
+  if (options_.bug == LaneBug::emits_before_last_fragment && own != own_.end()) {
+    for (const auto& [first, last] : own->second.last_fragments) {
+      if (first <= outcome.through.value) told.through.value = std::max(told.through.value, last);
+    }
+  }
+  listener_->committed(told);
 }
 
 void SpoiledLog::failed(const Failed& outcome) {
@@ -276,6 +306,8 @@ void SpoiledLog::read_chunk(const ReadChunk& chunk) {
     while (const auto record = take_record(rest))
       options_.trace("reads " + text_of(*decoder_.decode(*record).value()));
   }
+  if (options_.fragmented != nullptr && own_.contains(chunk.shard))
+    note_read(own_.at(chunk.shard), chunk.bytes);
   if (!spoils_records()) return listener_->read_chunk(chunk);
   std::string& bytes = spoiled_chunks_[chunk.id];
   std::string_view rest = chunk.bytes;
@@ -285,6 +317,12 @@ void SpoiledLog::read_chunk(const ReadChunk& chunk) {
 
 void SpoiledLog::read_end(const ReadEnd& outcome) {
   const auto own = own_.find(outcome.shard);
+  if (own != own_.end() && own->second.is_recovering && own->second.torn_from != 0) {
+    ++options_.fragmented->torn;
+    const auto half = options_.fragmented->halves.find({outcome.shard, own->second.torn_from});
+    if (options_.bug == LaneBug::applies_half_turns && half != options_.fragmented->halves.end())
+      listener_->read_chunk({outcome.shard, half->second, 1, void_chunk_id});
+  }
   const auto found = options_.void_records->find(outcome.shard);
   if (own != own_.end() && std::exchange(own->second.is_recovering, false) &&
       options_.bug == LaneBug::recovers_uncounted && found != options_.void_records->end()) {

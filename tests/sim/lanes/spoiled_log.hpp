@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "journal/file/file_lane_log.hpp"
+#include "journal/fragments.hpp"
 #include "journal/record_codec.hpp"
 #include "journal/record_sums.hpp"
 #include "journal/state_store.hpp"
@@ -31,12 +32,20 @@ struct ReadAheadRecords {
   std::uint64_t continued = 0;  // recoveries that have continued a read-ahead
 };
 
+// What they share about records in fragments.
+struct FragmentedRecords {
+  // Each turn without its effects, by the sequence of its first fragment.
+  std::map<std::pair<journal::LogShard, std::uint64_t>, std::string> halves;
+  std::uint64_t torn = 0;  // recoveries whose log has ended inside a record
+};
+
 class SpoiledLog final : public journal::LaneLog, private journal::LogListener, private journal::LogFollower {
  public:
   struct Options {
     LaneBug bug = LaneBug::none;
     VoidRecords* void_records = nullptr;
     ReadAheadRecords* ahead = nullptr;
+    FragmentedRecords* fragmented = nullptr;  // null unless the run has fragments
     MemoryTopics* topics = nullptr;
     journal::StateStore* states = nullptr;          // of the host's data directory, where it has any
     std::function<void()> at_call;                  // after each append and each commit
@@ -69,6 +78,10 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
     std::map<std::uint64_t, std::string> turns;  // appended, and not counted yet
     bool is_recovering = true;
     journal::RecordKind last_kind{};
+    journal::RecordJoiner appended{};
+    journal::RecordJoiner read{};
+    std::map<std::uint64_t, std::uint64_t> last_fragments{};  // by the sequence of the first
+    std::uint64_t torn_from = 0;  // the first fragment of the record that is being read, or 0
   };
 
   void claimed(const journal::Claimed& outcome) override;
@@ -89,6 +102,8 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
   void add_appended(journal::Followed& followed, std::uint64_t sequence, journal::Epoch before) const;
 
   void trace(const std::string& what) const;
+  void note_appended(Own& own, const journal::Record& record);
+  void note_read(Own& own, std::string_view records);
   void spoil_counting(journal::LogShard shard, const journal::RecordBody& body);
   void spoil_telling(journal::LogShard shard, const journal::Effects* effects);
   bool spoils_records() const;

@@ -18,6 +18,7 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
   SOURCES
     storage/journal_lock_test.cpp
     features/crashes/crash_monitor_test.cpp
+    features/expiry/input_horizon_test.cpp
     features/inspection/journal_text_test.cpp
     features/replicas/replica_monitor_test.cpp
     features/diagnostics/dead_letter_window_test.cpp
@@ -42,7 +43,6 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     sources/cluster_type_test.cpp
     sources/commit_note_test.cpp
     sources/group_watch_test.cpp
-    sources/input_times_test.cpp
     sources/seek_targets_test.cpp
     sources/lazy_topic_test.cpp
     sources/log_identity_test.cpp

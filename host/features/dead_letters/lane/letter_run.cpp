@@ -151,7 +151,11 @@ Shard* LetterRun::shard_of(const Job& job) const {
 bool LetterRun::has_capacity(const Shard& shard, LetterAction action) {
   if (action == LetterAction::check) return true;
   if (action == LetterAction::discard) return outflow_.capacity().in_log;
-  return !outflow_.must_release() && outflow_.capacity().for_record() && shard.may<Work::message>() &&
+  // Only a replay or a discard can end that blocker, and with it the wait of the deferred messages.
+  Blockers blocked = shard.blockers<Work::message>();
+  if (blocked.has(Blocker::letters_overfull))
+    blocked = blocked.without({Blocker::letters_overfull, Blocker::messages_deferred});
+  return !outflow_.must_release() && outflow_.capacity().for_record() && blocked.empty() &&
          !shard.blockers<Work::record>().has_any(replay_limits) &&
          (shard.is_durable() || !ctx_.replay_holds.is_full());
 }
@@ -303,7 +307,7 @@ void LetterRun::settle_without_log(Shard& shard, const std::shared_ptr<const Rep
     const LetterStamp stamp{
         shard.requests().letters().unsettled(derive_letter_id(text_of(letter->letter.id))),
         letter->letter.order};
-    const DeadLetterRecord again(turn.input(), cause_of(turn, result.reason, stamp));
+    DeadLetterRecord again(turn.input(), cause_of(turn, result.reason, stamp));
     const bool is_sent = target.dead_letters && turn.send(again.to(*target.dead_letters, 0));
     outcome = is_sent ? LetterOutcome::failed_again : LetterOutcome::refused;
   }

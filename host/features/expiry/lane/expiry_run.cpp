@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "host/engine/partitions/pending_forwards.hpp"
-
 namespace shoal::lanes {
 
 namespace {
@@ -23,6 +21,19 @@ std::size_t sources_feeding(const LaneType& type, ShardId shard) {
     if (std::ranges::any_of(partitions, feeds)) ++sources;
   }
   return sources;
+}
+
+std::int64_t partition_finished_until_ms(const SourceReader& reader, LanePartition& partition) {
+  if (!partition.is_assigned()) return 0;
+  const PartitionCounters& counters = partition.counters();
+  // The time is read first, so the end is at least as recent.
+  const std::int64_t probed_ms = counters.probed_ms;
+  const std::int64_t end = counters.probed_end;
+  if (end != unknown_offset && end != unanswered_offset)
+    partition.input_time().probed({probed_ms, Offset{end}});
+  // Only the position passes the offsets without a record, such as those of transaction markers.
+  const bool is_idle = !reader.has_batch_out() && partition.ledger().window() == 0;
+  return partition.input_time().advance_ms(is_idle ? partition.position() : partition.ledger().committable());
 }
 
 }  // namespace
@@ -45,28 +56,47 @@ void ExpiryRun::plan(const LaneType& type) {
     if (!shard.is_open()) return;
     LastChanges& changes = *shard.journal()->last_changes();
     changes.set_time(wall_ns / ns_per_ms);
-    // When the memory for rows is full, the backlog may itself be waiting for these erasures.
-    const std::int64_t input_ms = input_time_ms(type, shard);
-    std::int64_t done_ms = shard.journal()->rows().is_over_budget() ? now_ms : std::min(now_ms, input_ms);
-    if (const auto due = shard.journal()->reminders().due_by_clock(done_ms))
-      done_ms = std::min(done_ms, due->due_ms);
+    const std::int64_t done_ms = std::min(horizon_ms_, finished_until_ms(type, shard, now_ms));
     const std::size_t count = std::max(changes.size() / ticks_a_sweep, examined_a_tick_min);
     if (changes.size() > 0)
       jobs_.push_back({shard.type_number(), shard.id(), {done_ms - erase_after.count(), count}});
   });
 }
 
-// Returns a Unix time before which all Kafka records for the shard have reached their entities. A source that
+// Returns a Unix time before which the shard has finished all its Kafka records and reminders. A source that
 // has not started yet may have any backlog.
-std::int64_t ExpiryRun::input_time_ms(const LaneType& type, const Shard& shard) const {
+std::int64_t ExpiryRun::finished_until_ms(const LaneType& type, const Shard& shard,
+                                          std::int64_t now_ms) const {
   std::set<SourceIndex> started;
-  std::int64_t time_ms = sources_.forwarded_until_ms(shard);
+  std::int64_t time_ms = now_ms;
   sources_.for_each_partition(shard, [&](const SourceReader& reader, LanePartition& partition) {
     started.insert(reader.plan().source);
-    time_ms = std::min(time_ms, delivered_until_ms(reader, partition));
+    // A consumer group may have given the partition to a client that is not a host.
+    if (partition.is_assigned() || reader.plan().assignment == nullptr)
+      time_ms = std::min(time_ms, partition_finished_until_ms(reader, partition));
   });
-  const std::size_t started_count = started.size() + sources_.sources_without_partition(shard);
-  return started_count < sources_feeding(type, shard.id()) ? 0 : time_ms;
+  if (started.size() + sources_.sources_without_partition(shard) < sources_feeding(type, shard.id()))
+    return 0;
+  const auto due = shard.is_durable() ? shard.journal()->reminders().due_by_clock(time_ms) : std::nullopt;
+  return due ? due->due_ms : time_ms;
+}
+
+InputReport ExpiryRun::report() const {
+  InputReport report;
+  const std::int64_t steady_ns = ctx_.steady_ns();
+  const std::int64_t now_ms = (steady_ns + ctx_.wall_clock_ahead_ns) / ns_per_ms;
+  for (const LaneType& type : ctx_.shards.types()) {
+    InputReport::OfType& of_type = report.types[type.name->name];
+    of_type.shard_count = type.plan.placement->shard_count();
+    type.for_each_shard([&](const Shard& shard) {
+      if (!shard.is_open()) return;
+      of_type.open_shards.insert(shard.id().value);
+      of_type.finished_until_ms = std::min(of_type.finished_until_ms, finished_until_ms(type, shard, now_ms));
+      const std::int64_t age_ns = steady_ns - shard.tells().windows().drained_until_ns(steady_ns);
+      report.tell_age_ms = std::max(report.tell_age_ms, age_ns / ns_per_ms);
+    });
+  }
+  return report;
 }
 
 bool ExpiryRun::run_jobs() {

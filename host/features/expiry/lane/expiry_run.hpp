@@ -14,14 +14,19 @@
 #include "host/engine/inputs/lane_sources.hpp"
 #include "host/engine/outputs/outflow.hpp"
 #include "host/features/expiry/lane/expiry_clock.hpp"
+#include "host/features/expiry/lane/input_report.hpp"
 
 namespace shoal::lanes {
 
 class ExpiryRun : public LanePart {
  public:
   ExpiryRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
-      : ctx_(ctx), outflow_(outflow), sources_(sources) {}
+      : ctx_(ctx), outflow_(outflow), sources_(sources), horizon_ms_(ctx.options.input_horizon_ms) {}
 
+  // Describes the backlog of all types on this lane.
+  InputReport report() const;
+  // Sets the Unix time before which all input of the application has run.
+  void set_horizon(std::int64_t unix_ms) { horizon_ms_ = unix_ms; }
   void tick() override;
   // Takes one step in each shard that has work. Returns false if it has done nothing.
   bool run(LaneLoad) override { return !jobs_.empty() && run_jobs(); }
@@ -38,12 +43,13 @@ class ExpiryRun : public LanePart {
   };
 
   void plan(const LaneType& type);
-  std::int64_t input_time_ms(const LaneType& type, const Shard& shard) const;
+  std::int64_t finished_until_ms(const LaneType& type, const Shard& shard, std::int64_t now_ms) const;
   bool run_jobs();
 
   LaneContext& ctx_;
   Outflow& outflow_;
   const LaneSources& sources_;
+  std::int64_t horizon_ms_;
   std::map<TypeNumber, ExpiryClock> clocks_;
   std::vector<Job> jobs_;  // at most one for each shard
 };

@@ -34,7 +34,8 @@ struct SkipScope {
             .reason = DeadLetterReason::skipped,
             .error = error,
             .stamp = {derive_letter_id(identity), order},
-            .sender_type = shard.type().name};
+            .sender_type = shard.type().name,
+            .secret = ctx.options.letter_secret};
   }
   // Counts a dead letter for `output`, or returns false if it has to wait for another request. A letter
   // without an output must not push an older one out of the log.

@@ -48,7 +48,7 @@ std::int64_t processed_until_ms(const LanePartition& partition, const config::So
   const auto* logged = journal->positions().find(partition.source_number(), partition.plan().partition);
   if (logged == nullptr) return -1;
   if (time.kind != config::RecordTime::timestamp || logged->watermark_ms < 0)
-    return logged->last.timestamp_ms;
+    return std::max(logged->last.timestamp_ms, logged->newest_ms);
   return std::max(logged->last.timestamp_ms, logged->watermark_ms + time.lateness_ms);
 }
 

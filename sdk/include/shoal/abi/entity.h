@@ -197,8 +197,7 @@ typedef struct shoal_effects {
   shoal_status (*emit)(const struct shoal_turn* turn, const shoal_emit* emit);
   /* Sends a message without waiting for a reply. A tell to a durable type is reliable, unless it has the
    * flag ONLY_IF_ACTIVE: it takes effect exactly once and in order if the sender is durable, and at least
-   * once if it is sent from the turn of a record. A reliable tell is limited to 512 KiB (TOO_LARGE). Any
-   * other tell is delivered at most once. */
+   * once if it is sent from the turn of a record. Any other tell is delivered at most once. */
   shoal_status (*tell)(const struct shoal_turn* turn, const shoal_message* message);
   /* Sends a request. Every ask results in exactly one `on_reply`, which activates the entity if necessary.
    * A durable entity's ask is part of its turn's log record, and survives a crash or a shard move. */

@@ -14,7 +14,7 @@ extern "C" {
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
 /* The ABI revision. A host loads the modules of its own revision and of all earlier ones. */
-#define SHOAL_ABI UINT32_C(1)
+#define SHOAL_ABI UINT32_C(2)
 
 #define SHOAL_MODULE_ENTRY_NAME "shoal_module_entry"
 
@@ -50,6 +50,10 @@ typedef struct shoal_host {
   /* The absolute path of the directory with the data files of the module's bundle, which the module must not
    * change. NULL if the module was not loaded from a bundle. */
   const char* data_directory;
+  /* Since revision 2: the absolute path of a directory, which may not exist yet, for what the module can
+   * fetch or compute again. All versions of the module share it, and it outlasts a restart. NULL if there is
+   * none. */
+  const char* cache_directory;
 } shoal_host;
 
 typedef struct shoal_module {

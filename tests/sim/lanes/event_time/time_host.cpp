@@ -70,7 +70,7 @@ std::unique_ptr<lanes::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t 
       options.clock.steady = [](void* host) { return static_cast<TimeHost*>(host)->read_clock_ns(); };
   options.clock.wait = [](void*, milliseconds) {};
   auto lane = lanes::make_lane(std::move(options));
-  lane->use_log(bugs_.wrap(logs_.open()));
+  lane->use_log(bugs_.wrap(logs_.open(hosts::HostLogs::For::lane)));
   return lane;
 }
 

@@ -114,6 +114,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     partitions/partition_time_test.cpp
     partitions/timestamp_merge_test.cpp
     outputs/store_backlog_test.cpp
+    remote/section_pieces_test.cpp
     remote/wire_test.cpp
     replicas/replica_follower_test.cpp
     replicas/replica_table_test.cpp

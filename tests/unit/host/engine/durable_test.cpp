@@ -244,8 +244,8 @@ TEST_P(DurableTest, AStateThatIsTooLargeIsNamedWithItsSizeAndWhatToDo) {
   host->ask("a0", "fill", "{\"bytes\":10}");
   const std::string refused = host->ask("a0", "fill", "{\"bytes\":600000}");
   EXPECT_THAT(refused,
-              testing::MatchesRegex(".*the state of entity a0 of type register has 6000[0-9]+ bytes, but a "
-                                    "log record holds at most 524288: split it among several entities.*"));
+              testing::MatchesRegex(".*the state of entity a0 of type register has 6000[0-9]+ bytes, which "
+                                    "exceeds .*raise-version 2.*among several entities.*"));
   EXPECT_EQ(host->add("a0", 1), sum(1, 2));
 }
 

@@ -326,7 +326,7 @@ TEST_P(TellTest, OverdrawsAFullWindowAndNothingIsLost) {
 
 TEST_P(TellTest, ThatIsTooLargeIsRefused) {
   const auto bank = start();
-  const std::string body = Bank::send_body(to(), 1, 1, R"(,"bytes":600000)");
+  const std::string body = Bank::send_body(to(), 1, 1, R"(,"bytes":1100000)");
   EXPECT_NE(bank->ask(from(), "send", body).find("too large"), std::string::npos);
   EXPECT_EQ(bank->send(from(), to(), 1), book(999, 1, 0));
 }

@@ -43,7 +43,7 @@ TEST_F(ModuleTableTest, HandshakeComesFirst) {
   module_.id = nullptr;
   module_.size = 16;
   module_.abi = 3;
-  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 3, this host has revision 1"));
+  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 3, this host has revision 2"));
   module_.magic = 0;
   EXPECT_THAT(refusal(), HasSubstr("wrong magic number"));
 }

@@ -128,6 +128,20 @@ TEST_F(JournalRevisionsTest, ForgedUnsignedAndReplayedRevisionsAreRefused) {
   expect_refused(keys_);
 }
 
+TEST_F(JournalRevisionsTest, AnEarlierRecordThatIsAppendedAgainIsRefused) {
+  const std::string blob = history_blob_of({revision_by_path(1)}, {}, {});
+  const journal::RecordBody body = piece_of(application::history_blob, 0, 1, blob);
+  application::HistoryReader reader;
+  for (const std::uint64_t sequence : {1, 2, 1}) {
+    EXPECT_TRUE(reader.result());
+    std::string bytes(journal::encoded_bytes(body), '\0');
+    journal::encode({{}, journal::Epoch{1}, journal::Sequence{sequence}, journal::kind_of(body)}, body,
+                    bytes.data());
+    reader.record({}, bytes);
+  }
+  EXPECT_EQ(failure_of(reader.result()), ErrorCode::refused);
+}
+
 TEST_F(JournalRevisionsTest, AForgedFileIsNotReturned) {
   RevisionHost host(logs(), keys_);
   const std::string genuine = host.add_copy("code");

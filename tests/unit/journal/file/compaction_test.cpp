@@ -245,7 +245,7 @@ TEST_F(CompactionTest, WhereThereIsNoJournalItIsSaid) {
 TEST_F(CompactionTest, OfADamagedJournalNothingGoes) {
   Owner& one = start(1);
   const Volume volume = one.log().data().volume();
-  for (std::uint32_t i = 0; i < 80; ++i) append(one, i % 2);
+  for (std::uint32_t i = 0; i < 80; ++i) append(one, (i + 1) % 2);
   checkpoint(one, 0);
   append(one, 0);
   end(one);
@@ -254,7 +254,7 @@ TEST_F(CompactionTest, OfADamagedJournalNothingGoes) {
   const auto planned = plan(disk_);
   ASSERT_FALSE(planned);
   EXPECT_EQ(planned.error().code, ErrorCode::refused);
-  EXPECT_THAT(planned.error().message, HasSubstr("shard 0 of list: data/"));
+  EXPECT_THAT(planned.error().message, HasSubstr("shard 1 of list: data/"));
   EXPECT_EQ(disk_.files(), files);
 }
 

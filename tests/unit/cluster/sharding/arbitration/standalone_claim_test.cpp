@@ -13,8 +13,9 @@ namespace {
 class StandaloneClaimTest : public testing::Test {
  protected:
   struct Process {
-    Process(std::uint64_t number, const std::string& name, const std::string& directory)
-        : uid{number}, claim({uid, name, ""}, directory) {}
+    Process(std::uint64_t number, const std::string& name, const std::string& directory,
+            ClusterName cluster = {"shoal"})
+        : uid{number}, claim({uid, name, ""}, directory, std::move(cluster)) {}
 
     Uid uid;
     StandaloneClaim claim;
@@ -86,11 +87,25 @@ TEST_F(StandaloneClaimTest, CheckpointsPreserveTheNameAndTheTableOfACluster) {
   Update table;
   table.version = {1, 1};
   log_ = {{1, 3}, Uid{9}, {encode(ClusterRecord{Uid{9}, "bank", "", {{Uid{9}, "a", "a:1"}}}), encode(table)}};
-  run({&production_}, 300'000);
+  Process standalone(1, "a", "one", {"bank"});
+  run({&standalone}, 300'000);
   EXPECT_LT(log_.records.size(), 100U);
   EXPECT_THAT(log_.records, testing::Contains(encode(table)));
   EXPECT_EQ(last_cluster_record(log_.records).cluster, "bank");
   EXPECT_TRUE(last_cluster_record(log_.records).is_downed(Uid{9}));
+}
+
+TEST_F(StandaloneClaimTest, AFreeJournalOfAnotherClusterIsRefusedUnlessThatIsRenamed) {
+  Process first(1, "a", "one");
+  run({&first}, 1'000);
+  first.claim.close();
+  run({&first}, 1'000);
+  Process other(2, "a", "two", {"other"});
+  Process renamed(3, "c", "three", {"other", "shoal"});
+  run({&other, &renamed}, 1'000);
+  EXPECT_NE(other.refusal.find("belongs to cluster 'shoal'"), std::string::npos) << other.refusal;
+  EXPECT_FALSE(other.claim.is_admitted());
+  EXPECT_TRUE(renamed.claim.is_admitted());
 }
 
 }  // namespace

@@ -125,7 +125,7 @@ TEST(BlockerTable, StopsOnlyTheListedWorkAfterCrashesAndAtLimits) {
       {Blocker::crash_verdict, ".............x.."},      {Blocker::tell_cycle, "x.xx....xx......"},
       {Blocker::retrying_asks_full, "x.xxx..xxx......"}, {Blocker::open_asks_full, "x.x............."},
       {Blocker::breaker_open, "xxx.x..........."},       {Blocker::ordered_asks_full, "x.x............."},
-      {Blocker::retries_full, "x.xxx..........."}};
+      {Blocker::retries_full, "x.xxx..........."},       {Blocker::tell_deadlock, "x.x.....xx......"}};
   for (const auto& [blocker, row] : rows) {
     for (std::size_t work = 0; work < row.size(); ++work)
       EXPECT_EQ(blockers_of(static_cast<Work>(work)).has(blocker), row[work] == 'x') << row << " " << work;

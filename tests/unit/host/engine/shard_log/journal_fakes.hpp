@@ -110,7 +110,7 @@ class WithFakeLane : public testing::Test {
     shoal_turn abi{};
     recorded_.enter(*type_, &slot_, true);
 
-    EXPECT_EQ(recorded_.persist(abi, 0, to_bytes(event), SIZE_MAX), SHOAL_STATUS_OK);
+    EXPECT_EQ(recorded_.persist(abi, 0, to_bytes(event)), SHOAL_STATUS_OK);
   }
 
   const shoal_entity_type table_ = note_table();
@@ -140,7 +140,7 @@ class WithOpenLog : public WithFakeLane {
   void begin_turn(std::int64_t offset) {
     start_turn(offset);
     turn_.send_to(held_.open().outputs, &recorded_);
-    recorded_.begin(reminders_);
+    recorded_.begin(reminders_, SIZE_MAX);
     recorded_.set_record(&records_.back());
     turn_.set_tag(next_.number_emits(recorded_));
   }

@@ -235,11 +235,11 @@ class ReminderBoundsTest : public testing::Test {
     EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
     begin();
   }
-  void begin() { turn_.begin(reminders_); }
+  void begin() { turn_.begin(reminders_, 1024 * 1024); }
   shoal_status set(const std::string& name, std::string_view payload = {}) {
     const shoal_reminder reminder{sizeof(reminder),         0, to_bytes(std::string_view(name)), 10, 0,
                                   {1, 0, to_bytes(payload)}};
-    return turn_.set_reminder("a", reminder, 1024 * 1024);
+    return turn_.set_reminder("a", reminder);
   }
   void keep() {
     for (std::size_t i = 0; i < turn_.reminders(); ++i) reminders_.apply("a", turn_.reminder(i));
@@ -255,7 +255,7 @@ class ReminderBoundsTest : public testing::Test {
 
 TEST_F(ReminderBoundsTest, ATurnKeepsWhatItWasGivenInOrder) {
   EXPECT_EQ(set("tea", "now"), SHOAL_STATUS_OK);
-  EXPECT_EQ(turn_.cancel_reminder("a", "coffee", 1024), SHOAL_STATUS_OK);
+  EXPECT_EQ(turn_.cancel_reminder("a", "coffee"), SHOAL_STATUS_OK);
   ASSERT_EQ(turn_.reminders(), 2U);
   EXPECT_EQ(turn_.reminder(0).name, "tea");
   EXPECT_EQ(turn_.reminder(0).due_ms, 10);
@@ -285,7 +285,7 @@ TEST_F(ReminderBoundsTest, ATurnSetsSoMuchAtMost) {
   EXPECT_LT(set_in_turn, 17U);
   status = SHOAL_STATUS_OK;
   for (std::size_t i = 0; i < 50'000 && status == SHOAL_STATUS_OK; ++i)
-    status = turn_.cancel_reminder("a", "r", 1024 * 1024);
+    status = turn_.cancel_reminder("a", "r");
   EXPECT_EQ(status, SHOAL_STATUS_TOO_LARGE);
 }
 

@@ -45,8 +45,7 @@ class DeadLetterRecordTest : public testing::Test {
   Headers letter_of(const Headers& headers, DeadLetterReason reason) {
     const Source source(headers);
     const auto type = registry_.find_type("register");
-    const DeadLetterRecord letter({"", RecordView{&source.record}},
-                                  {*type, reason, "why", {{0xab, 1}, {2, 3}}});
+    DeadLetterRecord letter({"", RecordView{&source.record}}, {*type, reason, "why", {{0xab, 1}, {2, 3}}});
     const OutboxRecord sent = letter.to(1, 0);
     EXPECT_EQ(sent.timestamp_ms, -1) << "the present";
     Headers all;
@@ -101,8 +100,8 @@ TEST_F(DeadLetterRecordTest, IsListedUnderItsEntitysIdWhereThatIsNotItsKey) {
   source.record.key = to_bytes(std::string_view("key"));
   source.record.entity_id = to_bytes(std::string_view("id"));
   const auto type = registry_.find_type("register");
-  const DeadLetterRecord letter({"id", RecordView{&source.record}},
-                                {*type, DeadLetterReason::turn_failed, "why", {{0xab, 1}, {2, 3}}});
+  DeadLetterRecord letter({"id", RecordView{&source.record}},
+                          {*type, DeadLetterReason::turn_failed, "why", {{0xab, 1}, {2, 3}}});
   const DeadLetterEntry entry = entry_of(letter.copy());
   EXPECT_EQ(entry.id, "id");
   EXPECT_EQ(entry.message, "");

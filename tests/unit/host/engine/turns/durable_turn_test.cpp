@@ -18,7 +18,7 @@ class DurableTurnTest : public testing::Test {
   DurableTurnTest() {
     reminders_.apply("a", {"old", 1, "content"});
     rows_.put("a", "old", "value");
-    turn_.begin(reminders_);
+    turn_.begin(reminders_, 1'000);
     turn_.rows().begin(rows_, 1'000);
   }
   void set(std::string_view name, std::string_view content = "content") {

@@ -111,28 +111,22 @@ TEST_F(ExpiryPart, AShardThatClosesErasesNothing) {
   EXPECT_TRUE(shard().describe("a0"));
 }
 
-TEST_F(ExpiryPart, ABacklogDoesNotDelayExpiryWhileTheMemoryForRowsIsFull) {
+TEST_F(ExpiryPart, ABacklogDelaysExpiryEvenWhileTheMemoryForRowsIsFull) {
   TypePolicy policy;
   policy.partial_sources = {{0}};
   policy.row_budget = std::make_shared<RowBudget>(1'000);
   open(policy);
   run("a0", "x");
-  EXPECT_EQ(expired_after(2 * hour_ms), 0U);
   shard().journal()->rows().put("a0", "key", std::string(100'000, 'x'));
-  EXPECT_EQ(expired_after(100), 1U);
+  EXPECT_EQ(expired_after(2 * hour_ms), 0U);
 }
 
-TEST_F(ExpiryPart, AShardWithoutAPartitionWaitsForTheRecordsThatOthersForward) {
-  TypePolicy policy;
-  policy.source_count = 1;
-  open(policy);
+TEST_F(ExpiryPart, AShardWaitsForTheBacklogOfOtherShards) {
+  open();
   run("a1", "x");
-  SourceOutline outline{
-      .source = {}, .type = type_, .partition_counts = {{"in", 1}}, .forwarded_until_ms = 0};
-  sources_.set_outline(outline);
+  expiry_.set_horizon(now_ns_ / ns_per_ms + hour_ms);
   EXPECT_EQ(expired_after(2 * hour_ms), 0U);
-  outline.forwarded_until_ms = now_ns_ / ns_per_ms;
-  sources_.set_outline(outline);
+  expiry_.set_horizon(now_ns_ / ns_per_ms);
   EXPECT_EQ(expired_after(100), 1U);
 }
 
@@ -141,7 +135,7 @@ TEST_F(ExpiryPart, ABacklogRunsBeforeItsEntitiesExpire) {
   policy.partial_sources = {{0}};
   open(policy);
   for (const char* id : {"a0", "b0", "unfed1"}) run(id, "x");
-  EXPECT_EQ(expired_after(2 * hour_ms), 0U) << "the source has not started";
+  EXPECT_EQ(expired_after(2 * hour_ms), 1U) << "the source has not started, but does not feed shard 1";
   sources_.set_outline({.source = {}, .type = type_, .is_partial = true});
   EXPECT_EQ(expired_after(100), 1U) << "its partition has not started";
   feed({"x"});

@@ -1,0 +1,146 @@
+#include "host/features/expiry/expiry.hpp"
+
+#include <algorithm>
+#include <mutex>
+
+#include "host/api/issue_text.hpp"
+#include "host/engine/lane.hpp"
+#include "host/features/expiry/input_horizon.hpp"
+#include "host/features/expiry/lane/expiry_run.hpp"
+#include "host/process/clock.hpp"
+#include "host/services/host_parts.hpp"
+#include "host/services/other_members.hpp"
+
+namespace shoal::control {
+namespace {
+
+constexpr MemberMethod<management::Nothing, management::Nothing, std::string> input_report_call{"input"};
+constexpr std::chrono::milliseconds input_report_interval{500};
+constexpr std::chrono::milliseconds input_report_timeout{3'000};
+constexpr std::int64_t expiry_delay_usual_ms = 15'000;
+
+void report_input(lanes::LaneGroup& group, std::function<void(const lanes::InputReport&)> done) {
+  group.gather<lanes::InputReport>(
+      [](lanes::Lane& lane) { return std::vector{lane.part<lanes::ExpiryRun>().report()}; },
+      [done = std::move(done)](const std::vector<lanes::InputReport>& parts) {
+        lanes::InputReport all;
+        for (const lanes::InputReport& part : parts) all.merge(part);
+        done(all);
+      });
+}
+
+std::set<std::string> types_with_backlogs(const config::Config& config) {
+  std::set<std::string> names;
+  for (const config::Source& source : config.sources) names.insert(source.type);
+  for (const config::EntityType& type : config.types) {
+    if (type.durability != config::Durability::none) names.insert(type.name);
+    if (type.local) names.erase(type.name);  // no host has to run it
+  }
+  return names;
+}
+
+// Collects the reports of all members, as long as this host runs a type that expires. [control]
+class HorizonMonitor {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  explicit HorizonMonitor(HostParts& host) : host_(host) {}
+
+  void attach(OtherMembers& others) {
+    others_ = &others;
+    others.serve(input_report_call, [this](management::Nothing, management::Nothing, const auto& respond) {
+      report_input(host_.lanes, [respond](const auto& report) { respond(encode_input_report(report)); });
+    });
+  }
+
+  void poll(Clock::time_point now) {
+    if (round_ != nullptr) end_round(now);
+    if (round_ != nullptr || now < began_ + input_report_interval) return;
+    began_ = now;
+    const auto config = host_.config.get();
+    if (std::ranges::any_of(config->types, [this](const config::EntityType& type) {
+          return type.erase_after != "never" && host_.types.find(type.name) != nullptr;
+        })) {
+      if (needed_since_ms_ == 0) needed_since_ms_ = process::unix_ms();
+      return begin_round();
+    }
+    needed_since_ms_ = 0;
+    const std::lock_guard lock(mutex_);
+    delay_.clear();
+  }
+
+  // [any-thread]
+  void add_warning(HostHealth::Issues& issues) const {
+    const std::lock_guard lock(mutex_);
+    if (!delay_.empty()) issues.push_back({.code = "expiry_delayed", .cause = delay_});
+  }
+
+ private:
+  struct Round {
+    void add(const lanes::InputReport& part) {
+      const std::lock_guard lock(mutex);
+      report.merge(part);
+      --outstanding;
+    }
+
+    std::mutex mutex;
+    lanes::InputReport report;
+    std::int64_t outstanding = 1;
+  };
+
+  void begin_round() {
+    round_ = std::make_shared<Round>();
+    std::vector<management::MemberName> members;
+    if (const auto view = others_ == nullptr ? nullptr : others_->view()) {
+      for (const host_sharding::ShardingView::Member& member : view->members) {
+        if (member.uid != view->self && member.presence == sharding::Presence::reachable)
+          members.push_back(name_in(*view, member.uid));
+      }
+    }
+    round_->outstanding += std::ssize(members);
+    report_input(host_.lanes, std::bind_front(&Round::add, round_));
+    for (const management::MemberName& member : members) {
+      input_report_call.call(others_->calls(), member, {}, {}, input_report_timeout,
+                             [round = round_](const Result<std::string>& text) {
+                               round->add(decode_input_report(text ? text.value() : ""));
+                             });
+    }
+  }
+
+  void end_round(Clock::time_point now) {
+    const auto round = round_;
+    const std::scoped_lock lock(round->mutex, mutex_);
+    if (round->outstanding > 0) return;
+    round_.reset();
+    const auto ms_of = [](Clock::time_point time) {
+      return std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch()).count();
+    };
+    const auto config = host_.config.get();
+    horizon_.add(round->report, types_with_backlogs(*config), {ms_of(began_), ms_of(now)});
+    host_.lanes.on_each_lane([unix_ms = horizon_.unix_ms()](lanes::Lane& lane) {
+      lane.part<lanes::ExpiryRun>().set_horizon(unix_ms);
+    });
+    const std::int64_t delay_ms = process::unix_ms() - std::max(horizon_.unix_ms(), needed_since_ms_);
+    delay_ = delay_ms < expiry_delay_usual_ms + config->node.progress_warning_ms ? "" : horizon_.obstacle();
+  }
+
+  HostParts& host_;
+  OtherMembers* others_ = nullptr;
+  InputHorizon horizon_;
+  std::shared_ptr<Round> round_;  // null between two rounds
+  Clock::time_point began_;
+  std::int64_t needed_since_ms_ = 0;
+  mutable std::mutex mutex_;  // guards `delay_`
+  std::string delay_;
+};
+
+}  // namespace
+
+void add_expiry(HostParts& host) {
+  auto& monitor = host.features.make<HorizonMonitor>(host);
+  host.features.on_join(std::bind_front(&HorizonMonitor::attach, &monitor));
+  host.features.on_poll(std::bind_front(&HorizonMonitor::poll, &monitor));
+  host.health.add_warnings(std::bind_front(&HorizonMonitor::add_warning, &monitor));
+}
+
+}  // namespace shoal::control

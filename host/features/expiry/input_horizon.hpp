@@ -1,0 +1,46 @@
+#pragma once
+// InputHorizon finds a Unix time before which all input of the application has run, including the tells that
+// it has caused (see README.md). It does no I/O, and is not thread-safe.
+
+#include <cstdint>
+#include <deque>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "host/features/expiry/lane/input_report.hpp"
+
+namespace shoal::control {
+
+// host/http/WIRE.md specifies the text. Decoding ignores everything from the first malformed line on.
+std::string encode_input_report(const lanes::InputReport& report);
+lanes::InputReport decode_input_report(const std::string& text);
+
+class InputHorizon {
+ public:
+  // The steady times between which the lanes of all hosts have reported.
+  struct Period {
+    std::int64_t began_ms = 0;
+    std::int64_t ended_ms = 0;
+  };
+
+  // `types` are those that may have a backlog. The horizon advances only if all their shards have reported.
+  void add(const lanes::InputReport& report, const std::set<std::string>& types, Period period);
+  // 0 until it is known.
+  std::int64_t unix_ms() const { return unix_ms_; }
+  // Describes what the horizon is most probably waiting for.
+  const std::string& obstacle() const { return obstacle_; }
+
+ private:
+  struct Candidate {
+    std::int64_t unix_ms = 0;
+    std::int64_t since_ms = 0;  // the tells that were sent until this steady time are awaited
+    std::uint32_t hops = 0;     // how many stages of tells have been acknowledged
+  };
+
+  std::int64_t unix_ms_ = 0;
+  std::deque<Candidate> candidates_;
+  std::string obstacle_;
+};
+
+}  // namespace shoal::control

@@ -1,0 +1,126 @@
+#include "host/storage/journal_memory.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <fstream>
+#include <map>
+#include <utility>
+
+#include "host/process/clock.hpp"
+#include "host/process/data_directory.hpp"
+#include "journal/application_type.hpp"
+
+namespace shoal::control {
+namespace {
+
+constexpr const char* memory_file = "journal-memory";
+constexpr std::chrono::seconds memory_save_interval{2};
+
+}  // namespace
+
+Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_directory,
+                                              journal::LogMemory& logs) {
+  const std::filesystem::path path = data_directory / memory_file;
+  std::error_code failure;
+  if (!std::filesystem::exists(path, failure) && !failure) return RememberedJournal{};
+  std::ifstream in(path, std::ios::binary);
+  RememberedJournal known;
+  std::string text;
+  if (std::getline(in, known.cluster) && std::getline(in, known.place) && std::getline(in, text, '\0') &&
+      logs.merge(text))
+    return known;
+  return error(ErrorCode::refused, "{} is damaged or unreadable, so the journal cannot be checked against it",
+               path.string());
+}
+
+void apply_notes(const journal::Notes& notes, const std::string& cluster, journal::LogMemory& logs) {
+  const std::string prefix = journal::accepted_note(cluster);
+  journal::AcceptedLosses accepted;
+  for (const auto& [name, unix_ms] : notes) {
+    if (name.starts_with(prefix)) accepted.emplace(name.substr(prefix.size()), unix_ms);
+  }
+  logs.forget(std::move(accepted));
+}
+
+JournalMemory::JournalMemory(std::filesystem::path data_directory, std::string cluster)
+    : data_directory_(std::move(data_directory)), cluster_(std::move(cluster)) {
+  if (Result<RememberedJournal> known = read_journal_memory(data_directory_, logs_)) {
+    place_ = std::move(known).value().place;
+  } else {
+    spdlog::warn("{}: the host writes it again", known.error().message);
+  }
+  writer_.run([this] {
+    while (!writer_.stops_within(memory_save_interval)) save();
+  });
+}
+
+JournalMemory::~JournalMemory() {
+  writer_.stop();
+  save();
+}
+
+// The notes of a journal that is refused must not erase anything, so they are first applied to a copy.
+Result<void> JournalMemory::admit(const Found& found) {
+  std::unique_lock lock(mutex_);
+  if (is_admitted_) return success();
+  const std::string former_place = place_;
+  lock.unlock();
+  const auto noted = found.notes.find(journal::version_note);
+  const auto version = static_cast<cluster::Version>(noted == found.notes.end() ? 0 : noted->second);
+  if (version > cluster::this_build().version_max)
+    return error(ErrorCode::refused, cluster::this_build().check(version, "the journal").error().message);
+  journal::LogMemory expected;
+  expected.merge(logs_.encode());
+  apply_notes(found.notes, cluster_, expected);
+  std::map<std::string, journal::JournalId> ids;
+  for (const auto& shard : expected.shards()) {
+    if (!journal::is_internal_type(shard.log)) ids.emplace(shard.log, shard.id);
+  }
+  bool is_known = ids.empty();
+  for (auto log = ids.begin(); log != ids.end() && !is_known; ++log) {
+    SHOAL_TRY(has_log, found.has_log(log->first, log->second));
+    is_known = has_log;
+  }
+  if (!is_known) {
+    return error(
+        ErrorCode::refused,
+        "the journal in {} is empty or another one: it lacks the log {}, which this host has used {}: {}",
+        found.place, ids.begin()->first, former_place == found.place ? "there" : "in " + former_place,
+        journal::ways_out_of_loss(""));
+  }
+  lock.lock();
+  if (std::exchange(is_admitted_, true)) return success();
+  apply_notes(found.notes, cluster_, logs_);
+  place_ = found.place;
+  std::erase(place_, '\n');
+  noted_version_ = version;
+  return success();
+}
+
+Result<void> JournalMemory::admit_revision(std::uint64_t number) {
+  const auto admitted =
+      logs_.admit(journal::application_type, journal::revisions_shard, {}, journal::Sequence(number));
+  if (admitted) return success();
+  return error(ErrorCode::bad_config, admitted.error().message);
+}
+
+std::optional<cluster::Version> JournalMemory::noted_version() const {
+  const std::lock_guard lock(mutex_);
+  return noted_version_ == 0 ? std::nullopt : std::optional(noted_version_);
+}
+
+void JournalMemory::save() {
+  const std::lock_guard saving(save_mutex_);
+  std::unique_lock lock(mutex_);
+  if (!is_admitted_) return;
+  const std::string place = place_;
+  lock.unlock();
+  if (!logs_.stamp(process::unix_ms()) && !is_unsaved_) return;
+  const Result<void> saved =
+      process::replace_file(data_directory_ / memory_file, cluster_ + "\n" + place + "\n" + logs_.encode());
+  if (!saved && !is_unsaved_)
+    spdlog::warn("the next start may not notice if the journal has lost records: {}", saved.error().message);
+  is_unsaved_ = !saved;
+}
+
+}  // namespace shoal::control

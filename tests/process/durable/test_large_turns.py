@@ -1,0 +1,50 @@
+"""Goal: a turn may be as large as journal.turn_size_max. Method: real hosts with large states and fan-outs,
+which are killed in between."""
+
+import json
+import os
+import pathlib
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+
+from shoal_host import DURABLE_MODULE, Host  # noqa: E402
+
+MIB = 1 << 20
+
+
+class LargeTurns(unittest.TestCase):
+    def start(self, module, types, **journal):
+        tables = {"modules": [{"path": module}], "journal": {"lease": "100ms", **journal}}
+        tables |= {f"types.{name}": {"durability": kind, "shards": 2} for name, kind in types.items()}
+        return self.enterContext(Host(tables)).start_ready()
+
+    def test_large_states_outlast_checkpoints_and_kills(self):
+        types = {"register": "state", "account": "events"}
+        host = self.start(DURABLE_MODULE, types, turn_size_max="4MiB", checkpoint_size="1MiB")
+        for kind in types:
+            for count in range(1, 4):
+                code, reply = host.ask(kind, "a", "fill", {"bytes": 3 * MIB + count})
+                self.assertEqual((200, count), (code, reply.get("changes")), reply)
+        code, reply = host.ask("register", "a", "fill", {"bytes": 5 * MIB})
+        self.assertNotEqual(200, code)
+        self.assertIn("journal.turn_size_max", json.dumps(reply))
+        host.kill()
+        host.start_ready()
+        self.assertEqual([3, 3], [host.ask(kind, "a", "look")[1]["changes"] for kind in types])
+
+    def test_a_turn_tells_twenty_thousand_entities(self):
+        host = self.start(os.environ["SHOAL_TABLE_MODULE"], {"row": "state", "loader": "state"})
+        self.assertEqual(204, host.ask("loader", "l", "load", {"first": 0, "count": 20_000, "bytes": 60})[0])
+        host.kill()
+        host.start_ready()
+
+        def rows():
+            return len(host.shoal("entity", "list", "row")[1].splitlines())
+
+        host.wait_equal(20_000, rows, "the rows")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,40 @@
+// Goal: the horizon passes no input that may still lead to a tell. Method: a report in each second.
+#include "host/features/expiry/input_horizon.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::control {
+namespace {
+
+class InputHorizonTest : public testing::Test {
+ protected:
+  // Returns the horizon after ten reports. `change` edits those of an application without a backlog.
+  template <class Change>
+  std::int64_t run(Change change) {
+    for (int round = 0; round < 10; ++round, now_ms_ += 1'000) {
+      lanes::InputReport report{{{"first", {1, {0}, now_ms_}}, {"second", {2, {0, 1}, now_ms_}}}};
+      change(report);
+      horizon_.add(decode_input_report(encode_input_report(report)), {"first", "second"},
+                   {now_ms_, now_ms_ + 1});
+    }
+    return horizon_.unix_ms();
+  }
+
+  InputHorizon horizon_;
+  std::int64_t now_ms_ = 100'000;
+};
+
+TEST_F(InputHorizonTest, WaitsForTheBacklogOfAnyType) {
+  EXPECT_EQ(run([](auto& report) { report.types["first"].finished_until_ms = 50; }), 50);
+  EXPECT_NE(horizon_.obstacle().find("first"), std::string::npos);
+  EXPECT_GT(run([](auto&) {}), 110'000);
+}
+
+TEST_F(InputHorizonTest, WaitsForTellsAndClosedShards) {
+  EXPECT_EQ(run([this](auto& report) { report.tell_age_ms = now_ms_; }), 0);
+  EXPECT_EQ(run([](auto& report) { report.types["second"].open_shards = {1}; }), 0);
+  EXPECT_GT(run([](auto&) {}), 100'000);
+}
+
+}  // namespace
+}  // namespace shoal::control
