@@ -5,6 +5,7 @@
 
 #include "host/kafka/record_scan.hpp"
 #include "host/kafka/topics.hpp"
+#include "shoal/base/bytes.hpp"
 
 namespace shoal::kafka {
 namespace {
@@ -49,6 +50,16 @@ Result<std::vector<Watermarks>> all_watermarks(const config::Kafka& kafka, const
   return marks;
 }
 
+// Returns their size.
+std::size_t take_schema_ids(const shoal_record& record, SampledRecord& sampled) {
+  shoal_header header{};
+  for (std::uint32_t index = 0; record.header(&record, index, &header) == SHOAL_STATUS_OK; ++index) {
+    if (to_view(header.name) == key_schema_header) sampled.key_schema_id = to_view(header.value);
+    if (to_view(header.name) == value_schema_header) sampled.value_schema_id = to_view(header.value);
+  }
+  return sampled.key_schema_id.size() + sampled.value_schema_id.size();
+}
+
 }  // namespace
 
 Result<TopicSample> sample_topic(const config::Kafka& kafka, const std::string& topic,
@@ -75,7 +86,8 @@ Result<TopicSample> sample_topic(const config::Kafka& kafka, const std::string& 
     if (record.offset.value >= stretch.end || total_bytes >= sample_bytes_max) return ScanStep::stop;
     sample.records.push_back({starts[index].partition.partition, record.offset, std::string(record.key), {}});
     if (record.whole.value.data != nullptr) sample.records.back().value = record.value;
-    const std::size_t bytes = record.key.size() + record.value.size();
+    const std::size_t bytes =
+        record.key.size() + record.value.size() + take_schema_ids(record.whole, sample.records.back());
     stretch.bytes += bytes;
     total_bytes += bytes;
     const bool is_full = ++stretch.record_count == length || stretch.bytes >= sample_bytes / stretches.size();

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/config/config.hpp"
@@ -13,11 +14,17 @@
 
 namespace shoal::kafka {
 
+inline constexpr std::string_view key_schema_header = "__key_schema_id";
+inline constexpr std::string_view value_schema_header = "__value_schema_id";
+
 struct SampledRecord {
   Partition partition;
   Offset offset;
   std::string key;                   // empty if it is null
   std::optional<std::string> value;  // nullopt for a tombstone
+  // The headers in which a registry's serializers may put the schema ids; empty if they are absent.
+  std::string key_schema_id{};
+  std::string value_schema_id{};
 };
 
 struct TopicSample {

@@ -203,6 +203,16 @@ class Registry(ProjectCase):
         state = {"last_order": plain | order, "last_delete": {"reason": {"string": "late"}}, "last_other": {}}
         self.assertEqual({"17": {"records": 4, **state}}, self.run_project(output, 4))
 
+    def test_a_wide_record_whose_schema_id_is_in_a_header(self):
+        columns = {f"column{number}": number for number in range(80)}
+        value = self.as_avro(record_schema("Wide", **dict.fromkeys(columns, "long")), **columns)
+        topics.create(self.bootstrap, {"wide": 1})
+        producer = topics.producer(self.bootstrap)
+        producer.produce("wide", value[5:], b"a", headers={"__value_schema_id": value[:5]})
+        self.assertEqual(0, producer.flush(60))
+        (state,) = self.run_project(self.new("wide", "--registry", self.url), 1).values()
+        self.assertIn(columns, state.values())
+
     def test_protobuf_without_keys(self):
         from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
         from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, text_format

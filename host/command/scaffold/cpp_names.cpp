@@ -21,7 +21,7 @@ constexpr std::string_view reserved_identifiers =
     " static_assert static_cast struct switch template this thread_local throw true try typedef typeid"
     " typename typeof union unsigned using virtual void volatile wchar_t while xor xor_eq"
     " errno linux math_errhandling sched_priority stderr stdin stdout unix"
-    " entity_id shoal_defaulted shoal_fields shoal_removed shoal_transient Entity Get Time ";
+    " entity_id shoal_defaulted shoal_described shoal_fields shoal_removed shoal_transient Entity Get Time ";
 
 bool is_reserved_identifier(const std::string& name) {
   return reserved_identifiers.find(" " + name + " ") != std::string_view::npos;

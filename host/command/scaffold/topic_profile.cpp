@@ -53,8 +53,8 @@ class ValueProfiler {
       : profile_(profile), registry_(registry) {}
 
   // Fails with invalid_argument if the value would become a dead letter.
-  Result<void> add(const std::string& bytes) {
-    return profile_.uses_registry ? add_framed(bytes) : add_json(bytes);
+  Result<void> add(const kafka::SampledRecord& record) {
+    return profile_.uses_registry ? add_framed(record) : add_json(*record.value);
   }
 
  private:
@@ -68,14 +68,16 @@ class ValueProfiler {
     return success();
   }
 
-  Result<void> add_framed(const std::string& bytes) {
-    SHOAL_TRY(converted, registry_(RegistryRequest::value, bytes));
+  Result<void> add_framed(const kafka::SampledRecord& record) {
+    SHOAL_TRY(converted, registry_(RegistryRequest::value, record));
     SHOAL_TRY(value, parse_json_object(converted.json, detail::depth_max));
     const std::string& type = converted.type_name;
     const bool has_message = profile_.shapes.contains(type) || profile_.shapes.size() < record_types_max;
     Shape& shape = profile_.shapes[has_message ? type : ""];
-    if (described_.insert(bytes.substr(0, framing_bytes) + type).second) {
-      SHOAL_TRY(described, registry_(RegistryRequest::value_schema, bytes));
+    const std::string id =
+        record.value_schema_id.empty() ? record.value->substr(0, framing_bytes) : record.value_schema_id;
+    if (described_.insert(id + type).second) {
+      SHOAL_TRY(described, registry_(RegistryRequest::value_schema, record));
       SHOAL_TRY(schema, parse_json_object(described.json, schema_depth_max));
       shape.add_schema(retain(std::move(schema)));
     }
@@ -95,7 +97,9 @@ class ValueProfiler {
 };
 
 // A key of 8 bytes can be both framed and a long.
-std::string likely_key_format(std::string_view key, const RegistryCall& registry) {
+std::string likely_key_format(const kafka::SampledRecord& record, const RegistryCall& registry) {
+  if (!record.key_schema_id.empty()) return "registry";
+  const std::string_view key = record.key;
   if (key.starts_with('{') || key.starts_with('"')) {
     if (std::string id; kafka::id_of_json_key(key, id)) return "json";
   }
@@ -106,9 +110,11 @@ std::string likely_key_format(std::string_view key, const RegistryCall& registry
 }
 
 // Returns 0 if the key is not in the format.
-Result<std::size_t> id_size_of(std::string key, const std::string& format, const RegistryCall& registry) {
+Result<std::size_t> id_size_of(const kafka::SampledRecord& record, const std::string& format,
+                               const RegistryCall& registry) {
+  std::string key = record.key;
   if (format == "registry") {
-    auto converted = registry(RegistryRequest::key, key);
+    auto converted = registry(RegistryRequest::key, record);
     if (!converted && converted.error().code != ErrorCode::invalid_argument) return converted.error();
     key = converted ? std::move(converted).value().json : "";
   } else if (format != "json") {
@@ -123,7 +129,7 @@ Result<KeyProfile> keys_as(const std::string& format, const kafka::TopicSample& 
                            const RegistryCall& registry) {
   KeyProfile profile{format};
   for (const kafka::SampledRecord& record : sample.records) {
-    SHOAL_TRY(size, id_size_of(record.key, format, registry));
+    SHOAL_TRY(size, id_size_of(record, format, registry));
     if (size == 0 || size > SHOAL_ENTITY_ID_BYTES_MAX) ++profile.without_id_count;
   }
   return profile;
@@ -136,7 +142,7 @@ Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const Regi
   std::size_t framed_count = 0;
   for (const kafka::SampledRecord& record : sample.records) {
     if (!record.value) ++profile.tombstone_count;
-    if (record.value && is_framed(*record.value)) ++framed_count;
+    if (record.value && (is_framed(*record.value) || !record.value_schema_id.empty())) ++framed_count;
   }
   const std::size_t count = sample.records.size() - profile.tombstone_count;
   if (count == 0) {
@@ -150,7 +156,7 @@ Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const Regi
   std::string example;
   for (const kafka::SampledRecord& record : sample.records) {
     if (!record.value) continue;
-    const Result<void> added = profiler.add(*record.value);
+    const Result<void> added = profiler.add(record);
     if (added) continue;
     const std::string located = fmt::format("partition {} offset {}: {}", record.partition.value,
                                             record.offset.value, added.error().message);
@@ -176,7 +182,7 @@ Result<KeyProfile> profile_keys(const kafka::TopicSample& sample, const Registry
   bool could_be_longs = true;
   for (const kafka::SampledRecord& record : sample.records) {
     if (record.key.empty()) continue;
-    ++votes[likely_key_format(record.key, registry)];
+    ++votes[likely_key_format(record, registry)];
     could_be_longs = could_be_longs && record.key.size() == 8;
   }
   std::string format =

@@ -24,9 +24,10 @@ struct RegistryReply {
   std::string type_name{};
 };
 
-// Converts bytes with the format `registry`. Fails with invalid_argument if they cannot be converted, and
-// with another code if the registry is at fault. It is empty if the user has named no registry.
-using RegistryCall = std::function<Result<RegistryReply>(RegistryRequest, std::string_view bytes)>;
+// Converts a key or a value with the format `registry`. Fails with invalid_argument if they cannot be
+// converted, and with another code if the registry is at fault. It is empty if the user has named no
+// registry.
+using RegistryCall = std::function<Result<RegistryReply>(RegistryRequest, const kafka::SampledRecord&)>;
 
 struct ValueProfile {
   bool uses_registry = false;

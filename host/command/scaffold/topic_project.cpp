@@ -14,6 +14,7 @@
 #include "host/modules/generation.hpp"
 #include "host/modules/temporary_directory.hpp"
 #include "host/process/version.hpp"
+#include "shoal/base/bytes.hpp"
 
 namespace shoal::command {
 namespace {
@@ -53,9 +54,22 @@ Result<std::shared_ptr<const modules::Format>> load_registry_format(const config
 }
 
 Result<RegistryReply> call_registry(modules::FormatConverter& converter, const TopicProjectOptions& options,
-                                    RegistryRequest request, std::string_view bytes) {
-  modules::FormatConverter::Input input{options.topic, bytes};
-  if (request == RegistryRequest::key) input.part = SHOAL_RECORD_KEY;
+                                    RegistryRequest request, const kafka::SampledRecord& sampled) {
+  const bool is_key = request == RegistryRequest::key;
+  const std::string& schema_id = is_key ? sampled.key_schema_id : sampled.value_schema_id;
+  shoal_header header{to_bytes(is_key ? kafka::key_schema_header : kafka::value_schema_header),
+                      to_bytes(std::string_view(schema_id))};
+  shoal_record record{};
+  record.size = sizeof(record);
+  record.state = &header;
+  record.header = [](const shoal_record* self, std::uint32_t index, shoal_header* found) -> shoal_status {
+    if (index > 0) return SHOAL_STATUS_NOT_FOUND;
+    *found = *static_cast<const shoal_header*>(self->state);
+    return SHOAL_STATUS_OK;
+  };
+  modules::FormatConverter::Input input{options.topic, is_key ? sampled.key : *sampled.value};
+  if (is_key) input.part = SHOAL_RECORD_KEY;
+  if (!schema_id.empty()) input.record = &record;
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
   while (true) {
     const modules::Conversion result =
@@ -82,8 +96,8 @@ Result<ProjectText> sample_project(const TopicProjectOptions& options, const con
   SHOAL_TRY(format, load_registry_format(config.modules.at(0), copies.path()));
   modules::FormatConverter converter(format);
   return project_text(sample.value(), options.id_fields,
-                      [&](RegistryRequest request, std::string_view bytes) {
-                        return call_registry(converter, options, request, bytes);
+                      [&](RegistryRequest request, const kafka::SampledRecord& record) {
+                        return call_registry(converter, options, request, record);
                       });
 }
 

@@ -52,6 +52,15 @@ Receipt receipt_of(std::uint32_t flags) {
   return SHOAL_STATUS_UNAVAILABLE;
 }
 
+[[gnu::noinline]] shoal_status refuse_message(Turn& turn, const modules::KnownType& type,
+                                              std::string_view message) {
+  std::string names;
+  for (const modules::MessageType& known : type.messages()) names += (names.empty() ? "" : ", ") + known.name;
+  turn.explain_refusal(fmt::format("type '{}' has no message '{}'; it has: {}", type.name,
+                                   message.substr(0, SHOAL_ENTITY_ID_BYTES_MAX), names));
+  return SHOAL_STATUS_NOT_FOUND;
+}
+
 [[gnu::noinline]] shoal_status refuse_size(Turn& turn, std::string_view limit) {
   turn.explain_refusal(limit);
   return SHOAL_STATUS_TOO_LARGE;
@@ -185,7 +194,8 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (entry == nullptr) [[unlikely]]
     return refuse_type(turn, to_view(message->type));
   const modules::MessageType* known = entry->type->find_message(to_view(message->message));
-  if (known == nullptr) return SHOAL_STATUS_NOT_FOUND;
+  if (known == nullptr) [[unlikely]]
+    return refuse_message(turn, *entry->type, to_view(message->message));
   if (!entry->placement->accepts(to_view(message->id))) [[unlikely]]
     return refuse_id(turn, *entry);
   // Nothing between the two entities could change the codec.

@@ -31,6 +31,14 @@ bool is_timer_name(shoal_bytes name) {
 struct TurnEffects {
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
 
+  [[gnu::noinline]] static shoal_status refuse_sink(Turn& turn) {
+    const auto& outputs = *turn.options_.sinks;
+    std::string names;
+    for (const OutputIndex sink : outputs.sinks()) names += (names.empty() ? "" : ", ") + outputs[sink];
+    turn.explain_refusal("the application has no such sink; it has: " + (names.empty() ? "none" : names));
+    return SHOAL_STATUS_NOT_FOUND;
+  }
+
   static void set_error(const shoal_turn* abi, shoal_bytes text) {
     Turn& turn = of(abi);
     const std::string explanation = std::exchange(turn.has_explanation_, false) ? ": " + turn.error_ : "";
@@ -89,7 +97,8 @@ struct TurnEffects {
     OutboxRecord record{0, 0, emit->key, emit->value, headers_of(abi, *emit), emit->timestamp_ms};
     if (record.timestamp_ms < 0 && abi->event_time_ms >= 0) record.timestamp_ms = abi->event_time_ms;
     const std::optional<OutputIndex> output = turn.options_.sinks->find_sink(to_view(emit->sink));
-    if (!output) return SHOAL_STATUS_NOT_FOUND;
+    if (!output) [[unlikely]]
+      return refuse_sink(turn);
     record.output = *output;
     if (!turn.options_.sinks->formats().empty()) {
       if (const shoal_status status = convert(turn, *emit, record); status != SHOAL_STATUS_OK) return status;

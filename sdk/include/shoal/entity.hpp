@@ -10,8 +10,8 @@
 // and its data members are the entity's state. A behaviour has:
 //
 //   Behaviour();                                  or Behaviour(shoal::Context& ctx)
-//   void on(shoal::Context&, const Message&);     one overload for each message
-//   SHOAL_FIELDS(Behaviour, …)                    the members that are saved, loaded and shown
+//   void on(shoal::Context&, const Message&);     one overload for each message; a returned value is the
+//   reply SHOAL_FIELDS(Behaviour, …)                    the members that are saved, loaded and shown
 //
 // The following hooks are optional and must be public. A hook with the wrong signature is a compile error.
 //
@@ -72,6 +72,26 @@ struct Types {
 template <class Behaviour, class Message>
 concept Handles =
     requires(Behaviour& behaviour, Context& ctx, const Message& message) { behaviour.on(ctx, message); };
+
+template <class Behaviour, class Message>
+using Returned = std::remove_cvref_t<decltype(std::declval<Behaviour&>().on(std::declval<Context&>(),
+                                                                            std::declval<const Message&>()))>;
+
+// The reply's type is that which `.on` declares, or else that which the handler returns.
+template <class Behaviour, class Message, class Declared>
+struct ReplyOf : std::type_identity<Declared> {};
+template <class Behaviour, class Message>
+  requires Handles<Behaviour, Message> && (!std::is_void_v<Returned<Behaviour, Message>>)
+struct ReplyOf<Behaviour, Message, Raw> : std::type_identity<Returned<Behaviour, Message>> {};
+
+template <class Behaviour, class Message>
+void handle(Behaviour& behaviour, Context& ctx, const Message& message) {
+  if constexpr (std::is_void_v<Returned<Behaviour, Message>>) {
+    behaviour.on(ctx, message);
+  } else {
+    ctx.reply(behaviour.on(ctx, message));
+  }
+}
 
 // A message that gets its body as it is, like Raw. Uses braces, because compilers disagree on whether
 // is_constructible covers aggregate initialization.
@@ -241,10 +261,11 @@ struct Entity {
     detail::check_message_name(message_name);
     detail::check_distinct(messages, message_name);
     Entity<Behaviour, typename Messages::template Append<Message>, Events, OlderStates> longer{};
+    using Reply = typename detail::ReplyOf<Behaviour, Message, ReplyType>::type;
     using Body = std::conditional_t<detail::Undecoded<Message>, Raw, Message>;
     longer.messages = detail::appended(
         messages, detail::MessageEntry{message_name, &codec, &detail::shape_of<Body>,
-                                       &detail::shape_of<ReplyType>, detail::reply_tag<ReplyType>()});
+                                       &detail::shape_of<Reply>, detail::reply_tag<Reply>()});
     longer.events = events;
     return with_rest(longer);
   }

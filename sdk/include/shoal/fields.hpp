@@ -10,7 +10,7 @@
 //
 // A field is encoded under its member's name; `(member, "name")` chooses another name. Put the macro inside
 // the struct, where it can list private members, or after it in the same namespace. The struct remains an
-// aggregate. It can have up to 64 fields, and an empty struct needs no macro. The supported field types are:
+// aggregate. It can have up to 256 fields, and an empty struct needs no macro. The supported field types are:
 // - bool, integers, float, double, std::string, enums, and structs with SHOAL_FIELDS;
 // - std::optional, variant, pair, tuple, array, vector (except of bool), deque, set and unordered_set of
 //   supported types;
@@ -82,10 +82,16 @@ constexpr Field<Struct, Member> make_field(std::string_view name, Member Struct:
   return {name, pointer};
 }
 
+// A struct whose SHOAL_FIELDS does not compile counts as having no fields, so that no further errors follow.
 template <class T>
-concept FieldsInside = requires { T::shoal_fields(FieldsOf<T>{}); };
+concept HasFieldsMacro =
+    requires { T::shoal_described(FieldsOf<T>{}); } || requires { shoal_described(FieldsOf<T>{}); };
+template <class... Fields>
+void is_field_list(const std::tuple<Fields...>&);
 template <class T>
-concept FieldsBeside = requires { shoal_fields(FieldsOf<T>{}); };
+concept FieldsInside = requires { is_field_list(T::shoal_fields(FieldsOf<T>{})); };
+template <class T>
+concept FieldsBeside = requires { is_field_list(shoal_fields(FieldsOf<T>{})); };
 template <class T>
 concept DefaultsInside = requires { T::shoal_defaulted(FieldsOf<T>{}); };
 template <class T>
@@ -119,7 +125,7 @@ concept Empty = std::is_class_v<T> && std::is_empty_v<T> && std::is_aggregate_v<
 
 // A struct that has SHOAL_FIELDS or is empty.
 template <class T>
-concept Described = detail::FieldsInside<T> || detail::FieldsBeside<T> || detail::Empty<T>;
+concept Described = detail::HasFieldsMacro<T> || detail::Empty<T>;
 
 namespace detail {
 
@@ -231,9 +237,12 @@ template <class T>
 constexpr bool has_duplicate_name() {
   const auto has_duplicate = [](const auto&... field) {
     const std::string_view names[] = {field.name..., {}};
+    // Comparing all pairs of names would exceed the compiler's limit on constant evaluation.
+    std::size_t hashes[sizeof...(field) + 1] = {};
     for (std::size_t i = 0; i < sizeof...(field); ++i) {
+      for (const char letter : names[i]) hashes[i] = hashes[i] * 31 + static_cast<unsigned char>(letter);
       for (std::size_t j = 0; j < i; ++j) {
-        if (names[i] == names[j]) return true;
+        if (hashes[i] == hashes[j] && names[i] == names[j]) return true;
       }
     }
     return false;
@@ -252,6 +261,7 @@ constexpr bool has_removed_field() {
 // `static` declares a member function inside a struct and a file-local function outside it, so the same macro
 // works in both places.
 #define SHOAL_FIELDS(Struct, ...)                                                        \
+  [[maybe_unused]] static constexpr void shoal_described(::shoal::FieldsOf<Struct>) {}   \
   [[maybe_unused]] static constexpr auto shoal_fields(::shoal::FieldsOf<Struct>) {       \
     return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
   }

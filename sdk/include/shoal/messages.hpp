@@ -215,6 +215,7 @@ class ReplyToken {
 
   bool empty() const { return text_.empty(); }
 
+  static constexpr void shoal_described(FieldsOf<ReplyToken>) {}
   static constexpr auto shoal_fields(FieldsOf<ReplyToken>) {
     return std::tuple{detail::make_field("token", &ReplyToken::text_)};
   }

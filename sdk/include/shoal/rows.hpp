@@ -33,6 +33,7 @@
 #include <utility>
 
 #include "shoal/context.hpp"
+#include "shoal/detail/change_callback.hpp"
 #include "shoal/detail/row_access.hpp"
 #include "shoal/detail/row_functions.hpp"
 #include "shoal/detail/row_keys.hpp"
@@ -178,6 +179,7 @@ class Map : public detail::Collection {
   // and returns it. Fields that only a newer module knows are preserved.
   template <class Change>
   Value update(Context& ctx, const KeyView<Key>& key, Change&& change) const {
+    detail::check_changes<Change, Value>();
     detail::RowAccess access = rows(ctx);
     const std::optional<detail::RowView> row = access.at(key).find();
     detail::PreservedFields unknown;

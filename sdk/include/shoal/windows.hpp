@@ -22,6 +22,7 @@
 #include <optional>
 #include <utility>
 
+#include "shoal/detail/change_callback.hpp"
 #include "shoal/detail/window_panes.hpp"
 #include "shoal/window_shapes.hpp"
 
@@ -50,6 +51,7 @@ class Windows : public detail::WindowPanes {
   // std::logic_error if the entity has open windows of another shape.
   template <class Change>
   void add(Context& ctx, Change&& change) const {
+    detail::check_changes<Change, Value>();
     const Pane pane = pane_for(input_time(ctx));
     if constexpr (can_merge) {
       if (pane.grid.is_session()) return add_to_session(ctx, pane, change);

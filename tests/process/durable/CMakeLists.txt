@@ -2,7 +2,7 @@
 math(EXPR timeout "720 * ${SHOAL_TEST_TIME}")
 shoal_add_module(table SOURCES table_module.cpp LINKS shoal::json)
 foreach(subject abandoned backup durable erase full_disk large_turns missing_data owners remembered reminders
-                requests state_store tells)
+                requests state_store tells unknown_names)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
     LABELS process TIMEOUT ${timeout} SKIP_RETURN_CODE 77

@@ -218,7 +218,7 @@ struct EntityFunctions {
         report(turn, std::string("message '") + entry.name + "': " + error.what());
         return SHOAL_STATUS_UNDECODABLE;
       }
-      behaviour(slot).on(ctx, std::as_const(*message));
+      handle(behaviour(slot), ctx, *message);
       return SHOAL_STATUS_OK;
     } catch (...) {
       return report_exception(turn);

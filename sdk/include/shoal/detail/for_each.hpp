@@ -1,6 +1,12 @@
 #pragma once
 // SHOAL_DETAIL_FOR_EACH(macro, context, a, b, …) expands to macro(context, a), macro(context, b), … for up to
-// 64 arguments. The preprocessor cannot recurse, so the nested EXPAND macros force repeated rescans.
+// 256 arguments. The preprocessor cannot recurse, so the nested EXPAND macros force repeated rescans, each of
+// which expands four arguments.
+
+// Otherwise g++ prints every rescan after an error in an argument.
+#if defined(__GNUC__) && !defined(__clang__) && __INCLUDE_LEVEL__ > 0
+#pragma GCC system_header
+#endif
 
 #define SHOAL_DETAIL_PARENTHESES ()
 
@@ -17,7 +23,13 @@
 #define SHOAL_DETAIL_FOR_EACH(macro, context, ...) \
   __VA_OPT__(SHOAL_DETAIL_EXPAND(SHOAL_DETAIL_FOR_EACH_STEP(macro, context, __VA_ARGS__)))
 #define SHOAL_DETAIL_FOR_EACH_STEP(macro, context, first, ...) \
-  macro(context, first)                                        \
+  macro(context, first) __VA_OPT__(, SHOAL_DETAIL_FOR_EACH_2(macro, context, __VA_ARGS__))
+#define SHOAL_DETAIL_FOR_EACH_2(macro, context, first, ...) \
+  macro(context, first) __VA_OPT__(, SHOAL_DETAIL_FOR_EACH_3(macro, context, __VA_ARGS__))
+#define SHOAL_DETAIL_FOR_EACH_3(macro, context, first, ...) \
+  macro(context, first) __VA_OPT__(, SHOAL_DETAIL_FOR_EACH_4(macro, context, __VA_ARGS__))
+#define SHOAL_DETAIL_FOR_EACH_4(macro, context, first, ...) \
+  macro(context, first)                                     \
       __VA_OPT__(, SHOAL_DETAIL_FOR_EACH_AGAIN SHOAL_DETAIL_PARENTHESES(macro, context, __VA_ARGS__))
 #define SHOAL_DETAIL_FOR_EACH_AGAIN() SHOAL_DETAIL_FOR_EACH_STEP
 

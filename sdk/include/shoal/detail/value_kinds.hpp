@@ -21,7 +21,7 @@ namespace shoal::detail {
 
 // The maximum nesting depth of arrays and objects, including the outermost one.
 inline constexpr unsigned depth_max = 32;
-inline constexpr std::size_t field_count_max = 64;
+inline constexpr std::size_t field_count_max = 256;
 
 template <class T>
 concept Boolean = std::same_as<T, bool>;
@@ -224,7 +224,7 @@ inline constexpr bool always_false = false;
 // Checks a struct's macros once, whether it is read, written or both.
 template <class T>
 struct ValidFields {
-  static_assert(field_count<T> <= field_count_max, "SHOAL_FIELDS takes at most 64 fields");
+  static_assert(field_count<T> <= field_count_max, "SHOAL_FIELDS takes at most 256 fields");
   static_assert(!has_duplicate_name<T>(), "two fields in SHOAL_FIELDS have the same name");
   static_assert(!has_removed_field<T>(), "a field is listed in both SHOAL_FIELDS and SHOAL_REMOVED");
 };

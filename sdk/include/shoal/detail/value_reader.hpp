@@ -280,14 +280,17 @@ class ValueReader {
     target.assign_integer(slot.value, integer_of(token, target));
   }
 
+  // Most structs need only one word for the set of their fields, and a quarter of the stack.
+  template <std::size_t fields_max = 64>
   [[gnu::noinline]] void read_struct(ValueSlot slot, std::uint64_t size) {
     const Target& target = *slot.target;
-    ValueSlot slots[field_count_max];
+    if (target.names.size() > fields_max) return read_struct<field_count_max>(slot, size);
+    ValueSlot slots[fields_max];
     target.field_slots(slot.value, slots);
     Step& step = in_.enter();
     step.is_struct = true;
     const std::uint64_t wanted = options_.input == Input::message ? target.name_filter : UINT64_MAX;
-    std::uint64_t seen = 0;
+    FieldSet<fields_max> seen;
     std::size_t expected = 0;
     for (std::uint64_t index = 0; in_.has_member(size, index); ++index) {
       const std::string_view name = in_.key_among(wanted);
@@ -301,8 +304,8 @@ class ValueReader {
         continue;
       }
       step.name = &target.names[field];
-      if ((seen >> field & 1) != 0) in_.fail("duplicate field");
-      seen |= std::uint64_t{1} << field;
+      if (seen.contains(field)) in_.fail("duplicate field");
+      seen.insert(field);
       expected = field + 1;
       read(slots[field]);
       step.name = nullptr;
@@ -316,11 +319,11 @@ class ValueReader {
     ValueSlot slots[field_count_max];
     target.field_slots(slot.value, slots);
     Step& step = in_.enter();
-    std::uint64_t seen = 0;
+    FieldSet<> seen;
     for (std::size_t field = 0; in_.has_element(size, field); ++field) {
       if (field < target.names.size()) {
         step.name = &target.names[field];
-        seen |= std::uint64_t{1} << field;
+        seen.insert(field);
         read(slots[field]);
       } else {
         step = {.name = nullptr, .ordinal = field + 1, .is_struct = false};
@@ -330,14 +333,14 @@ class ValueReader {
     leave_struct(target, seen);
   }
 
-  // `seen` has a bit for each field that was read.
-  [[gnu::always_inline]] void leave_struct(const Target& target, std::uint64_t seen) {
+  template <std::size_t fields_max>
+  [[gnu::always_inline]] void leave_struct(const Target& target, const FieldSet<fields_max>& seen) {
     in_.leave();
-    if (const std::uint64_t missing = target.required & ~seen) {
+    if (const std::size_t missing = seen.first_missing_of(target.required); missing != field_count_max) {
       in_.fail(options_.input == Input::stored
                    ? "the field is missing (list a new field in SHOAL_DEFAULTED, or make it a std::optional)"
                    : "the field is missing",
-               target.names[static_cast<std::size_t>(std::countr_zero(missing))]);
+               target.names[missing]);
     }
   }
 

@@ -21,6 +21,24 @@
 
 namespace shoal::detail {
 
+// A set of the first `size` fields of a struct, by their indexes.
+template <std::size_t size = field_count_max>
+struct FieldSet {
+  constexpr bool contains(std::size_t field) const { return (words[word_of(field)] >> field % 64 & 1) != 0; }
+  constexpr void insert(std::size_t field) { words[word_of(field)] |= std::uint64_t{1} << field % 64; }
+  // Returns field_count_max if this set has all of the others.
+  constexpr std::size_t first_missing_of(const FieldSet<>& others) const {
+    for (std::size_t word = 0; word < size / 64; ++word) {
+      if (const std::uint64_t missing = others.words[word] & ~words[word])
+        return 64 * word + static_cast<std::size_t>(std::countr_zero(missing));
+    }
+    return field_count_max;
+  }
+  static constexpr std::size_t word_of(std::size_t field) { return size == 64 ? 0 : field / 64; }
+
+  std::uint64_t words[size / 64] = {};
+};
+
 // The kind of input, which determines how unknown fields are treated.
 enum class Input : std::uint8_t {
   message,   // they are skipped
@@ -74,7 +92,7 @@ struct Target {
   std::span<const std::string_view> names = {};
 
   // A struct.
-  std::uint64_t required = 0;     // one bit per field
+  FieldSet<> required = {};
   std::uint64_t name_filter = 0;  // the union of each name's `filter_bit`
   void (*field_slots)(void* value, ValueSlot* slots) = nullptr;
   bool (*is_removed)(std::string_view name) = nullptr;
@@ -232,10 +250,11 @@ constexpr Target make_struct_target() {
                 .names = field_names<T>,
                 .field_slots = &TargetFunctions<T>::field_slots,
                 .is_removed = &is_removed<T>};
-  std::uint64_t bit = 1;
   const auto add = [&]<class... F>(const F&... field) {
-    ((target.required |= is_optional<typename F::member_type> || is_defaulted<T>(field) ? 0 : bit, bit <<= 1),
-     ...);
+    const bool may_be_missing[] = {(is_optional<typename F::member_type> || is_defaulted<T>(field))..., true};
+    for (std::size_t index = 0; index < sizeof...(F); ++index) {
+      if (!may_be_missing[index]) target.required.insert(index);
+    }
   };
   std::apply(add, fields<T>());
   for (const std::string_view name : field_names<T>) target.name_filter |= filter_bit(name);
@@ -285,9 +304,10 @@ ValueSlot ValueSlot::of(T& value) {
 // is a struct.
 inline void read_no_body(const ValueSlot& message) {
   const Target& target = *message.target;
-  if (target.required == 0) return;
+  const std::size_t missing = FieldSet<>{}.first_missing_of(target.required);
+  if (missing == field_count_max) return;
   std::string text = "no body: field '";
-  text.append(target.names[static_cast<std::size_t>(std::countr_zero(target.required))]);
+  text.append(target.names[missing]);
   throw DecodeError(text.append("': the field is missing"));
 }
 

@@ -33,7 +33,8 @@ std::string generated(const SampledTopic& topic) {
     sample.records.push_back({Partition{0}, Offset{std::ssize(sample.records)}, key, value});
   }
   const RegistryCall registry = [&](RegistryRequest request,
-                                    std::string_view bytes) -> Result<RegistryReply> {
+                                    const kafka::SampledRecord& record) -> Result<RegistryReply> {
+    const std::string_view bytes = request == RegistryRequest::key ? record.key : *record.value;
     const auto id = static_cast<std::size_t>(static_cast<unsigned char>(bytes.at(4)));
     if (id > topic.schemas.size()) return error(ErrorCode::unreachable, "unknown schema");
     return RegistryReply{request == RegistryRequest::value_schema ? topic.schemas[id - 1]
@@ -128,7 +129,7 @@ TEST(ProjectText, TheFirstIdFieldThatIsSetIsTheId) {
 
 TEST(ProjectText, AWideStructKeepsItsIdField) {
   std::string value = "{";
-  for (int number = 0; number < 70; ++number) value += fmt::format("\"f{}\":1,", number);
+  for (int number = 0; number < 262; ++number) value += fmt::format("\"f{}\":1,", number);
   EXPECT_THAT(generated({.values = {value + "\"id\":1}"}, .id_fields = {"id"}}),
               AllOf(HasSubstr("to_string(*id)"), HasSubstr("omitted fields: 7")));
 }
