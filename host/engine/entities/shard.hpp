@@ -351,8 +351,8 @@ class Shard {
   EntityCheckpoint checkpoint_{context_, entities_, states_, unrecovered_, reloads_, snapshots_};
   ShardStop stop_{context_, entities_, waiting_, life_};
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, switches_, life_, own_turns_, stop_};
-  ShardRollout rollout_{{context_, entities_, waiting_, unrecovered_, states_, reloads_, switches_, life_,
-                         recovery_, checkpoint_}};
+  ShardRollout rollout_{
+      {context_, entities_, waiting_, unrecovered_, reloads_, switches_, life_, recovery_, checkpoint_}};
   EntityEdits edits_{{context_, entities_, timers_, waiting_, unrecovered_, states_, reloads_, snapshots_,
                       switches_, life_}};
   FeedLoader feed_loader_{context_, states_};

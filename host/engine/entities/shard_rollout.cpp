@@ -26,7 +26,6 @@ constexpr std::int64_t retry_pause_each_ns = 1 * ns_per_ms;
 }  // namespace
 
 void ShardRollout::restart() {
-  needs_.states.ledger().stop_tracking();
   step_ = Step::begin;
   is_settled_ = false;
   stuck_active_ = stuck_stored_ = {};
@@ -158,7 +157,6 @@ ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
 // Only a checkpoint that begins after the last switch proves that the other generation is not needed.
 ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
   if (needs_.unrecovered.needs_whole_log()) {
-    needs_.states.ledger().stop_tracking();
     stuck_stored_ = {};
     if (!needs_.context.generations().resets()) {
       stuck_stored_.add(

@@ -36,7 +36,6 @@ class ShardRollout {
     ShardEntities& entities;
     const WaitingTurns& waiting;
     const UnrecoveredEntities& unrecovered;
-    InactiveStates& states;
     const EntityReloads& reloads;
     EntitySwitch& switches;
     EntityLife& life;

@@ -254,6 +254,8 @@ TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   // An entity asks between two slices of its shard's stop.
   const LaneRun run = run_lane_pipelines(125, LaneBug::none);
   EXPECT_TRUE(run.breaches.empty()) << run.breaches.front();
+  // A release reaches a standby in the middle of a checkpoint.
+  EXPECT_EQ(run_lane_standbys(136, LaneBug::none).breaches, std::vector<std::string>{});
 }
 
 TEST(LaneWorld, ReplaysToTheBit) {
