@@ -31,6 +31,8 @@ struct Allow {
   SHOAL_FIELDS(Allow, limit)
 };
 
+constexpr std::int64_t first_unlisted = 1'000'000;  // keeps the state small under a flood of entries
+
 struct Book {
   std::int64_t limit = 0;
   std::vector<std::int64_t> numbers;
@@ -44,6 +46,7 @@ struct Book {
       return;
     }
     if (limit < 0) return ctx.stash();
+    if (entry.number >= first_unlisted && entry.number < limit) return;
     if (entry.number < limit) return numbers.push_back(entry.number);
     ctx.dead_letter("entry " + std::to_string(entry.number) + " of " + std::string(ctx.id()) +
                     " is too high");

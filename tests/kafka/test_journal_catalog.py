@@ -37,7 +37,7 @@ class Abandoned(OnBroker, test_abandoned.Abandoned):
         export = ("journal", "export", "--to", str(self.files / "export"))
         self.assertEqual(0, host.run_with_configuration(*export)[0])
         file.write_text(in_kafka.replace(self.prefix, "refused-" + self.prefix))
-        self.expect_refused(host, "register", "type register would start empty", "shoal journal export")
+        self.expect_refused(host, "register", "it lacks the log register", "shoal journal import")
         file.write_text(in_kafka)
         code, output = host.run_with_configuration("journal", "import", "--from", export[-1])
         self.assertEqual(0, code, output)

@@ -205,7 +205,7 @@ class NothingIsForgotten(LettersCase):
         tables["types"]["book"]["shards"] = 1
         self.host = self.enterContext(Host(tables)).start_ready()
         self.allow("ann", limit)
-        for first in range(0, 180_000, 60_000):
+        for first in range(1_000_000, 1_180_000, 60_000):
             self.host.ask("book", "bob", "entry", {"number": first, "to": "ann", "times": 60_000})
         self.host.wait(lambda: self.host.ask("book", "ann", "allow", {"limit": ALL})[0] == 200, "a reply")
 

@@ -155,8 +155,12 @@ bool LetterRun::has_capacity(const Shard& shard, LetterAction action) {
   Blockers blocked = shard.blockers<Work::message>();
   if (blocked.has(Blocker::letters_overfull))
     blocked = blocked.without({Blocker::letters_overfull, Blocker::messages_deferred});
+  // A full window may hold the shard's tells to itself, which wait for this replay.
+  const Blockers limits = shard.blockers<Work::reliable_tell>().has(Blocker::letters_full)
+                              ? replay_limits.without({Blocker::tell_window_full})
+                              : replay_limits;
   return !outflow_.must_release() && outflow_.capacity().for_record() && blocked.empty() &&
-         !shard.blockers<Work::record>().has_any(replay_limits) &&
+         !shard.blockers<Work::record>().has_any(limits) &&
          (shard.is_durable() || !ctx_.replay_holds.is_full());
 }
 
