@@ -292,6 +292,11 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
   const PartitionListHandle asked = list_of(partitions);
   for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
   const auto code = rd_kafka_offsets_for_times(client.get(), asked.get(), deadline.left_ms());
+  // librdkafka caches that a partition has no leader, and does not ask again for many minutes.
+  if (code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION) {
+    static_cast<void>(
+        journal::fetch_metadata(client.get(), MetadataScope::one_topic, partitions.front().topic, deadline));
+  }
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     return failure(code, fmt::format("topic {}: listing its offsets", partitions.front().topic));
   }

@@ -79,6 +79,10 @@ std::string TestCluster::make_topic(const std::string& name, std::uint32_t parti
 void TestCluster::set_down() { SHOAL_ASSERT(rd_kafka_mock_broker_set_down(state_->mock, 1) == 0); }
 void TestCluster::set_up() { SHOAL_ASSERT(rd_kafka_mock_broker_set_up(state_->mock, 1) == 0); }
 
+void TestCluster::set_has_leader(const std::string& topic, bool has_leader) {
+  SHOAL_ASSERT(rd_kafka_mock_partition_set_leader(state_->mock, topic.c_str(), 0, has_leader ? 1 : -1) == 0);
+}
+
 void TestCluster::fail_requests(std::int16_t api_key, int error_code, int count) {
   const std::vector<rd_kafka_resp_err_t> errors(static_cast<std::size_t>(count),
                                                 static_cast<rd_kafka_resp_err_t>(error_code));

@@ -30,6 +30,8 @@ class TestCluster {
   // Mock only. A broker that is down refuses and closes connections.
   void set_down();
   void set_up();
+  // Mock only. Applies to the topic's first partition.
+  void set_has_leader(const std::string& topic, bool has_leader);
   // Mock only. The next `count` requests of the kind are answered with the error code.
   void fail_requests(std::int16_t api_key, int error_code, int count);
 

@@ -60,6 +60,15 @@ TEST_F(TopicClientTest, ABrokerThatIsDownIsUnreachable) {
   EXPECT_TRUE(client->partition_count("flights", test_deadline));
 }
 
+TEST_F(TopicClientTest, ListsOffsetsAgainWhenAPartitionHasGotALeader) {
+  const std::array<TopicPartition, 1> partitions{{{cluster.make_topic("flights", 1), Partition{0}}}};
+  cluster.set_has_leader("flights", false);
+  ASSERT_FALSE(client->check_leader("flights", Partition{0}, test_deadline));
+  ASSERT_FALSE(client->ends(partitions, std::chrono::seconds(2)));
+  cluster.set_has_leader("flights", true);
+  EXPECT_TRUE(client->ends(partitions, test_deadline) || client->ends(partitions, test_deadline));
+}
+
 TEST_F(TopicClientTest, CreatesATopicWithoutAnAdminApi) {
   const auto created = client->create_topic("flights.dead-letters", 3, test_deadline);
   ASSERT_TRUE(created) << created.error().message;
