@@ -37,6 +37,11 @@ Document parse_response(const RestResponse& response,
   }
 }
 
+template <class Document>
+void validate(const RestResponse& response) {
+  static_cast<void>(parse_response<Document>(response));
+}
+
 std::string subject_path(const std::string& subject) { return "/subjects/" + path_segment(subject); }
 
 // Karapace refuses fields that it does not know, and Confluent's registry before 5.5 refuses `schemaType`.
@@ -68,14 +73,16 @@ struct RegistryApi::Closure {
 
 SchemaDocument RegistryApi::by_id(SchemaId id) {
   const std::string text = id.text();
-  const RestResponse response = client_.send((id.is_guid() ? "/schemas/guids/" : "/schemas/ids/") + text);
+  const RestResponse response =
+      client_.send(validate<SchemaDocument>, (id.is_guid() ? "/schemas/guids/" : "/schemas/ids/") + text);
   const std::string cause = text == "0" ? "; the producer may write Apicurio's ids of 8 bytes" : "";
   return parse_response<SchemaDocument>(response, "the schema registry does not know this id" + cause);
 }
 
 SchemaDocument RegistryApi::latest(const std::string& subject) {
-  return parse_response<SchemaDocument>(client_.send(subject_path(subject) + "/versions/latest"),
-                                        "it is missing: register a schema, or give the sink a schema file");
+  return parse_response<SchemaDocument>(
+      client_.send(validate<SchemaDocument>, subject_path(subject) + "/versions/latest"),
+      "it is missing: register a schema, or give the sink a schema file");
 }
 
 RegisteredSchema RegistryApi::compile(const SchemaDocument& document) {
@@ -113,7 +120,7 @@ SchemaDocument RegistryApi::referenced(const SchemaDocument::Reference& referenc
   if (const CachedVersion* cached = versions_.find(path); cached != nullptr && now < cached->expires_at)
     return parse_response<SchemaDocument>({.text = cached->response});
   lock.unlock();
-  const RestResponse response = client_.send(path);
+  const RestResponse response = client_.send(validate<SchemaDocument>, path);
   auto document = parse_response<SchemaDocument>(response, "it refers to the missing version " + version +
                                                                " of subject " +
                                                                detail::printable(reference.subject, 255));
@@ -123,7 +130,8 @@ SchemaDocument RegistryApi::referenced(const SchemaDocument::Reference& referenc
 }
 
 std::optional<SchemaDocument> RegistryApi::find(const std::string& subject, const SchemaDocument& document) {
-  const RestResponse response = client_.send(subject_path(subject), request_body(document));
+  const RestResponse response =
+      client_.send(validate<SchemaDocument>, subject_path(subject), request_body(document));
   if (response.kind == RestResponse::Kind::not_found) return std::nullopt;
   return parse_response<SchemaDocument>(response);
 }
@@ -132,15 +140,16 @@ void RegistryApi::check_compatibility(const std::string& subject, const SchemaDo
   const std::string versions = "/compatibility" + subject_path(subject) + "/versions";
   const std::string body = request_body(document);
   try {
-    require_compatible(client_.send(versions + "?verbose=true", body));
+    require_compatible(client_.send(validate<Compatibility>, versions + "?verbose=true", body));
   } catch (const Retry&) {
     // Only the first endpoint follows transitive compatibility levels, but not every registry has it.
-    require_compatible(client_.send(versions + "/latest?verbose=true", body));
+    require_compatible(client_.send(validate<Compatibility>, versions + "/latest?verbose=true", body));
   }
 }
 
 std::uint32_t RegistryApi::add(const std::string& subject, const SchemaDocument& document) {
-  const RestResponse response = client_.send(subject_path(subject) + "/versions", request_body(document));
+  const RestResponse response =
+      client_.send(validate<Registration>, subject_path(subject) + "/versions", request_body(document));
   return parse_response<Registration>(response).id;
 }
 

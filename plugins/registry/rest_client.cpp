@@ -160,12 +160,15 @@ RestClient::~RestClient() { curl_global_cleanup(); }
 
 // An id that was missing may exist by now. A schema that was missing was registered next, which is stored
 // too.
-RestResponse RestClient::send(const std::string& path, std::string_view body) {
+RestResponse RestClient::send(Validator validate, const std::string& path, std::string_view body) {
   using Kind = RestResponse::Kind;
   const std::string request = settings_.url + ' ' + path + ' ' + std::string(body) + '\n';
   try {
     RestResponse response = fetch(path, body);
-    if (response.kind == Kind::ok) store_.put(request, response.text);
+    if (response.kind == Kind::ok) {
+      validate(response);
+      store_.put(request, response.text);
+    }
     if (response.kind == Kind::not_found && !body.empty()) store_.put(request, "");
     return response;
   } catch (const Retry&) {

@@ -36,8 +36,9 @@ class RestClient {
 
   // Sends GET, or POST if there is a body. Blocks for up to `timeout` per URL. If no URL gives a
   // definite answer, it returns the stored one, or throws Retry. The result is `not_found` only after all
-  // URLs have been tried.
-  RestResponse send(const std::string& path, std::string_view body = {});
+  // URLs have been tried. `validate` throws Retry for an `ok` response that must not be stored.
+  using Validator = void (*)(const RestResponse&);
+  RestResponse send(Validator validate, const std::string& path, std::string_view body = {});
   // Makes current and future requests fail within about a second.
   void cancel();
 
