@@ -52,10 +52,10 @@ class RoundsCase(HostCase):
         self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2))
         return self.host.start_ready()
 
-    def start_cluster(self):
+    def start_cluster(self, **node):
         ports = free_ports(2)
         seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}
-        hosts = [Member(name, port, seeds, cluster, self.tables) for name, port in zip("ab", ports)]
+        hosts = [Member(name, port, seeds, cluster, self.tables, **node) for name, port in zip("ab", ports)]
         for host in hosts:
             self.enterContext(host).start()
         for host in hosts:
@@ -313,33 +313,30 @@ class Forwarding(RoundsCase):
     def test_expiry_waits_for_a_backlog_that_another_host_will_forward(self):
         self.prepare(2, partitioner="number", erase_after="3s")
         self.source |= {"offsets": "none", "start": "earliest"}
-        self.tables["types.viewer"] |= {"durability": "state", "erase_after": "12s"}
-        hosts = self.start_cluster()
+        hosts = self.start_cluster(progress_warning="1s")
         for host in hosts:
             host.wait_equal(1, lambda host=host: len(host.source()["partitions"]), "its partitions")
 
-        def expired(name):
-            types = [one for host in hosts for one in host.status()["types"]]
-            return sum(one["expired_total"] for one in types if one["name"] == name)
+        def expired():
+            return sum(one["expired_total"] for host in hosts for one in host.status()["types"])
 
-        def outlive(viewers):
-            """Changes entity 3, and waits until a younger entity with a longer life has expired."""
-            self.assertEqual(200, self.host.ask("tally", "3", "close", {"closed": viewers % 2 == 1})[0])
-            self.assertEqual(200, self.host.ask("viewer", "clock", "tick")[0])
-            self.host.wait_equal(viewers, lambda: expired("viewer"), "the expired viewers")
-            self.assertEqual(0, expired("tally"))
+        def check_delayed(cause):
+            """The warning appears when expiry is late by several times the entities' lifetime."""
+            self.why(rf"expiry_delayed.*\n.*{cause}")
+            self.assertEqual(0, expired())
 
         self.command("source", "pause", "in")
         self.produce(self.topic, [("1", '{"round": 0}', 0)])
-        self.host.ask("tally", "1", "close", {"closed": True})
-        outlive(1)  # the record is unread
+        for key in "13":
+            self.assertEqual(200, self.host.ask("tally", key, "close", {"closed": True})[0])
+        check_delayed("unfinished Kafka records")
         self.command("source", "resume", "in")
-        outlive(2)  # it is forwarded, but not acknowledged
+        check_delayed("not acknowledged")  # the record is forwarded
         self.source["misplaced_records"] = "hold"
         self.apply()
-        outlive(3)
+        check_delayed("not acknowledged")
         self.host.ask("tally", "1", "close", {"closed": False})
-        self.host.wait_equal(2, lambda: expired("tally"), "the expired entities")
+        self.host.wait_equal(2, expired, "the expired entities")
 
     def test_lag_and_a_pause_wait_for_a_forwarded_record(self):
         self.prepare(1, shards=2, partitioner="number")
@@ -359,6 +356,7 @@ class Forwarding(RoundsCase):
 
     def test_a_future_timestamp_at_a_gate_is_named_and_prevents_a_reset(self):
         self.prepare(2, partitioner="number")
+        self.tables["journal"]["turn_size_max"] = "1MiB"
         self.start()
         oversized = json.dumps({"round": 0, "filling": random.Random(1).randbytes(550_000).hex()})
         self.produce(self.topic, [("1", oversized, 0)])
