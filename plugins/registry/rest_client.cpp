@@ -165,6 +165,7 @@ RestResponse RestClient::send(Validator validate, const std::string& path, std::
   const std::string request = settings_.url + ' ' + path + ' ' + std::string(body) + '\n';
   try {
     RestResponse response = fetch(path, body);
+    has_answered_ = true;
     if (response.kind == Kind::ok) {
       validate(response);
       store_.put(request, response.text);
@@ -172,6 +173,8 @@ RestResponse RestClient::send(Validator validate, const std::string& path, std::
     if (response.kind == Kind::not_found && !body.empty()) store_.put(request, "");
     return response;
   } catch (const Retry&) {
+    // A stored newest version lets a host start. A running one must retry, or it would miss a newer version.
+    if (has_answered_ && path.ends_with("/latest")) throw;
     std::optional<std::string> stored = store_.find(request);
     if (!stored || is_cancelled_) throw;
     return {stored->empty() ? Kind::not_found : Kind::ok, std::move(*stored)};

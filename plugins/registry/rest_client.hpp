@@ -49,6 +49,7 @@ class RestClient {
   const Settings& settings_;
   const std::vector<std::string> urls_;
   std::atomic<std::size_t> preferred_url_ = 0;
+  std::atomic<bool> has_answered_ = false;  // the registry, to any request of this client
   std::atomic<bool> is_cancelled_ = false;
   std::mutex mutex_;
   std::condition_variable cancelled_;
