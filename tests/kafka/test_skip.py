@@ -233,8 +233,8 @@ class SkipMore(SkipCase):
         self.check_letter_in_log(EXACTLY_ONCE)
 
     def test_full_log_drops_no_letter(self):
-        self.begin({**DURABLE, "dead_letter_topic": ""}, *[LARGE] * 350)
-        self.host.wait_finished(350)
+        self.begin({**DURABLE, "dead_letter_topic": ""}, *[LARGE] * 700)
+        self.host.wait_finished(700)
 
         def is_refused():
             errors = self.host.shoal(*self.printed("emits_rejected"), "--yes", seconds=300)[2]
