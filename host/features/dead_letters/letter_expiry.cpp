@@ -15,7 +15,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds expiry_notice = std::chrono::days(1);
+constexpr milliseconds letter_notice = std::chrono::days(1);
 constexpr milliseconds expiry_scan_interval = std::chrono::hours(1);
 // Applies to the first scan, after a failure, and while there is a warning to withdraw.
 constexpr milliseconds expiry_scan_interval_min{10'000};
@@ -72,7 +72,7 @@ class LetterExpiry {
       interval = std::clamp(*retention / 24, expiry_scan_interval_min, interval);
       if (extent.ranges.empty()) continue;
       SHOAL_TRY(failed_ms,
-                find_pending(parts_, extent, process::unix_ms() - (*retention - expiry_notice).count()));
+                find_pending(parts_, extent, process::unix_ms() - (*retention - letter_notice).count()));
       if (!failed_ms) continue;
       found.push_back({.code = "dead_letters_expiring",
                        .message = fmt::format("pending dead letters in topic {} are about to expire", topic),
