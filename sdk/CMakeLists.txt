@@ -74,5 +74,5 @@ write_basic_package_version_file(${generated}/shoal-config-version.cmake
 install(FILES ${generated}/shoal-config.cmake
               ${generated}/shoal-config-version.cmake
               cmake/shoal_add_module.cmake cmake/module_exports.map cmake/pack_bundle.cmake
-              cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp
+              cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp cmake/testkit.cpp
         DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} COMPONENT sdk)

@@ -140,6 +140,10 @@ function(_shoal_compile_for_module target)
   _shoal_hardening_options(compile_options link_options)
   target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>
                                            ${compile_options})
+  if(SHOAL_DEV_MODULE)
+    # The assembler then works on the debug information while the compiler runs.
+    target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-pipe>)
+  endif()
   if(NOT CMAKE_CXX_FLAGS MATCHES "(^| )-O")
     target_compile_options(${target} BEFORE PRIVATE $<$<STREQUAL:$<CONFIG>,>:-O2>)
   endif()

@@ -149,7 +149,8 @@ class Json(ProjectCase):
         value |= {name: {name: [[1.5]]} for name in ("time", "entity", "get", "record", "e o f", "f i l e")}
         value |= {"flags": [True], "holes": [None, "a"], "big": 2**64 - 1, "by_id": {"17": {"n": 1}}, "o": {}}
         value |= {"until": "9999-12-31T23:59:59Z", "wide": {f"f{n}": n for n in range(256)}}
-        omitted = {"nul\0": 1, "mixed\n#error \\": [1, {}], "wide": value["wide"] | {"extra": 1}}
+        value |= {"mixed\n#error \\": [1, {"a": None}]}
+        omitted = {"nul\0": 1, "wide": value["wide"] | {"extra": 1}}
         records = [(struct.pack(">q", key), value | omitted) for key in range(-5, 20)]
         self.fill("test", 7, records, partitioner="consistent")
         states = self.run_project(self.new("test"), 25)

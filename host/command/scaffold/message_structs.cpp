@@ -113,21 +113,22 @@ void MessageStructs::add_members(Struct& target, const Shape& shape) {
   open_.pop_back();
 }
 
-Result<MessageStructs::Type> MessageStructs::type_of(const std::string& field, const Shape& shape,
-                                                     Position position) {
-  if (depth_ == nesting_max) return omitted_because("it is nested too deeply");
+MessageStructs::Type MessageStructs::type_of(const std::string& field, const Shape& shape,
+                                             Position position) {
   ++depth_;
-  Result<Type> type = plain_type_of(field, shape, shape.is_optional() ? Position::by_value : position);
+  Type type = depth_ > nesting_max
+                  ? any_type()
+                  : plain_type_of(field, shape, shape.is_optional() ? Position::by_value : position);
   --depth_;
-  if (type && shape.is_optional()) {
-    type.value().name = "std::optional<" + type.value().name + ">";
-    type.value().is_optional = true;
+  if (shape.is_optional()) {
+    type.name = "std::optional<" + type.name + ">";
+    type.is_optional = true;
   }
   return type;
 }
 
-Result<MessageStructs::Type> MessageStructs::plain_type_of(const std::string& field, const Shape& shape,
-                                                           Position position) {
+MessageStructs::Type MessageStructs::plain_type_of(const std::string& field, const Shape& shape,
+                                                   Position position) {
   switch (const Shape::Kind kind = shape.kind()) {
     case Shape::Kind::boolean:
       return Type{kind, "bool", "true"};
@@ -150,29 +151,28 @@ Result<MessageStructs::Type> MessageStructs::plain_type_of(const std::string& fi
     case Shape::Kind::variant:
       return variant_type_of(shape);
     case Shape::Kind::mixed:
-      return omitted_because("its values have different types");
     case Shape::Kind::unknown:
       break;
   }
-  return omitted_because("it is always null or empty in the sample");
+  return any_type();
 }
 
-Result<MessageStructs::Type> MessageStructs::variant_type_of(const Shape& shape) {
+MessageStructs::Type MessageStructs::variant_type_of(const Shape& shape) {
   std::vector<std::string> names;
   std::string example;
   for (const Shape& alternative : shape.alternatives()) {
-    SHOAL_TRY(type, plain_type_of("", alternative, Position::by_value));
+    const Type type = plain_type_of("", alternative, Position::by_value);
     names.push_back(type.name);
     example = type.example;
   }
   return Type{Shape::Kind::variant, fmt::format("std::variant<{}>", fmt::join(names, ", ")), example};
 }
 
-Result<MessageStructs::Type> MessageStructs::container_type_of(const std::string& field, const Shape& shape) {
+MessageStructs::Type MessageStructs::container_type_of(const std::string& field, const Shape& shape) {
   const Shape::Kind kind = shape.kind();
   const bool is_array = kind == Shape::Kind::array;
-  SHOAL_TRY(element,
-            type_of(field + " item", shape.elements(), is_array ? Position::in_vector : Position::by_value));
+  const Type element =
+      type_of(field + " item", shape.elements(), is_array ? Position::in_vector : Position::by_value);
   if (!is_array)
     return Type{kind, "std::map<std::string, " + element.name + ">", "{\"key\":" + element.example + "}"};
   // The SDK cannot decode a std::vector<bool>.
@@ -180,17 +180,16 @@ Result<MessageStructs::Type> MessageStructs::container_type_of(const std::string
               "[" + element.example + "]"};
 }
 
-Result<MessageStructs::Type> MessageStructs::struct_type_of(const std::string& field, const Shape& shape,
-                                                            Position position) {
+MessageStructs::Type MessageStructs::struct_type_of(const std::string& field, const Shape& shape,
+                                                    Position position) {
   for (const auto& [outer_shape, outer] : open_) {
     if (!shape.repeats(*outer_shape)) continue;
-    if (position != Position::in_vector)
-      return omitted_because("a struct can contain itself only in a vector");
+    if (position != Position::in_vector) return any_type();  // a struct can contain itself only in a vector
     if (outer != open_.back().second) outer->needs_declaration = true;
     return Type{Shape::Kind::object, name_of(*outer), ""};
   }
-  if (++object_count_ > message_objects_max)
-    return omitted_because("the message has too many nested objects");
+  // A struct without fields would drop whatever later records have there.
+  if (++object_count_ > message_objects_max || shape.fields().empty()) return any_type();
   const std::string title = shape.title();
   Struct nested{snake_case_name(title.empty() ? field : title.substr(title.rfind('.') + 1), "value")};
   add_members(nested, shape);

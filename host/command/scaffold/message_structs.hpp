@@ -1,6 +1,6 @@
 #pragma once
-// MessageStructs generates the C++ structs that decode records of given shapes. A field for which the SDK has
-// no type is omitted with a comment, so that decoding skips it instead of rejecting the record.
+// MessageStructs generates the C++ structs that decode records of given shapes. A value without a fixed type
+// becomes a shoal::Any. A field that a struct cannot have is omitted with a comment, so decoding skips it.
 
 #include <cstddef>
 #include <cstdint>
@@ -68,12 +68,12 @@ class MessageStructs {
   };
   enum class Position : std::uint8_t { by_value, in_vector };
 
-  // An error is the reason for omitting the field.
-  Result<Type> type_of(const std::string& field, const Shape& shape, Position position);
-  Result<Type> plain_type_of(const std::string& field, const Shape& shape, Position position);
-  Result<Type> variant_type_of(const Shape& shape);
-  Result<Type> container_type_of(const std::string& field, const Shape& shape);
-  Result<Type> struct_type_of(const std::string& field, const Shape& shape, Position position);
+  static Type any_type() { return {Shape::Kind::mixed, "shoal::Any", R"({"any":[1]})"}; }
+  Type type_of(const std::string& field, const Shape& shape, Position position);
+  Type plain_type_of(const std::string& field, const Shape& shape, Position position);
+  Type variant_type_of(const Shape& shape);
+  Type container_type_of(const std::string& field, const Shape& shape);
+  Type struct_type_of(const std::string& field, const Shape& shape, Position position);
   void add_members(Struct& target, const Shape& shape);
   bool leads_to_id(const std::string& field) const;
   const std::string& name_of(Struct& target);

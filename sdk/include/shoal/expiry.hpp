@@ -26,6 +26,7 @@ class Expiry : public detail::Operator {
   // The only row has the key 0, and holds the deadline in Unix milliseconds.
   using stored_key = int;
   using stored_type = std::int64_t;
+  static std::string_view stored_kind() { return "Expiry"; }
   using Operator::Operator;
 
   // Moves the deadline to `time_to_live` after the turn's event time, unless it is already later. Returns

@@ -211,15 +211,25 @@ constexpr bool is_defaulted(const Field& field) {
 }
 
 template <class T>
-constexpr bool is_removed([[maybe_unused]] std::string_view name) {
-  [[maybe_unused]] const auto among = [&](const auto&... removed) { return ((removed == name) || ...); };
+constexpr auto list_removed() {
+  [[maybe_unused]] const auto to_array = [](const auto&... name) { return std::array{name...}; };
   if constexpr (RemovedInside<T>) {
-    return std::apply(among, T::shoal_removed(FieldsOf<T>{}));
+    return std::apply(to_array, T::shoal_removed(FieldsOf<T>{}));
   } else if constexpr (RemovedBeside<T>) {
-    return std::apply(among, shoal_removed(FieldsOf<T>{}));
+    return std::apply(to_array, shoal_removed(FieldsOf<T>{}));
   } else {
-    return false;
+    return std::array<std::string_view, 0>{};
   }
+}
+
+template <class T>
+inline constexpr auto removed_names = list_removed<T>();
+
+template <class T>
+constexpr bool is_removed(std::string_view name) {
+  bool is_listed = false;
+  for (const std::string_view removed : removed_names<T>) is_listed = is_listed || removed == name;
+  return is_listed;
 }
 
 template <class T>

@@ -19,6 +19,7 @@ template <class Item>
 class InOrder : public detail::TimedQueues {
  public:
   using stored_type = Item;
+  static std::string_view stored_kind() { return "InOrder"; }
   using TimedQueues::TimedQueues;
 
   // Stores the item with the turn's event time.

@@ -52,6 +52,7 @@ class Join : public detail::TimedQueues {
 
  public:
   using stored_type = Row;
+  static std::string_view stored_kind() { return "Join"; }
 
   // Throws std::logic_error if the interval is empty.
   template <std::size_t size>

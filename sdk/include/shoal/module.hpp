@@ -11,12 +11,15 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "shoal/abi/module.h"
 #include "shoal/abi/schema.h"
@@ -28,16 +31,20 @@
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/offsets_functions.hpp"
 #include "shoal/detail/standard_library.hpp"
+#include "shoal/detail/stored_shape.hpp"
 #include "shoal/entity.hpp"
 
-// shoal_add_module compiles the schema writer once per project, together with the JSON decoder.
+// shoal_add_module compiles these writers once per project, together with the JSON decoder.
 #ifdef SHOAL_COMPILED_CODEC_JSON
 namespace shoal::detail {
 template <class Library>
 void write_schemas(std::span<const DeclaredType> types, Buffer& out);
+template <class Library>
+void write_stored_shapes(void (*add_all)(StoredShapeSink&), Buffer& out);
 }  // namespace shoal::detail
 #else
 #include "shoal/detail/schema_writer.hpp"
+#include "shoal/detail/stored_shape_writer.hpp"
 #endif
 
 namespace shoal {
@@ -150,6 +157,10 @@ struct EntityFactory {
   }
 
   static constexpr const char* id = SHOAL_ENTITY_FACTORY_ID;
+  static constexpr bool has_rows =
+      std::apply([]<class... Entity>(
+                     const Entity&...) { return (collection_count<typename Entity::Behaviour>() + ...) > 0; },
+                 definition.parts);
   static constexpr auto types =
       entity_types(std::make_index_sequence<std::tuple_size_v<decltype(definition.parts)>>{});
   static constexpr shoal_entity_factory table{sizeof(shoal_entity_factory), types.size(), types.data()};
@@ -170,6 +181,37 @@ struct SchemaFactory {
       return write_chunks(*writer, out.view());
     } catch (...) {
       return report_exception(&static_cast<ModuleInfo*>(instance)->host);
+    }
+  }
+
+  static constexpr shoal_schema_factory table{sizeof(shoal_schema_factory), 0, &write};
+};
+
+template <const auto& definition>
+struct StoredShapeFactory {
+  template <std::size_t index>
+  static void add([[maybe_unused]] StoredShapeSink& shapes) {
+    constexpr const auto& entity = std::get<index>(definition.parts);
+    using Behaviour = typename std::remove_cvref_t<decltype(entity)>::Behaviour;
+    if constexpr (constexpr std::uint32_t version = EntityFactory<definition>::types[index].state_version;
+                  version > 0)
+      shapes.add({entity.name, "", "version " + std::to_string(version), {}, &shape_of<Behaviour>()});
+    if constexpr (collection_count<Behaviour>() > 0) RowFunctions<Behaviour>::add_shapes(entity.name, shapes);
+  }
+
+  static void add_all(StoredShapeSink& shapes) {
+    [&]<std::size_t... index>(std::index_sequence<index...>) { (add<index>(shapes), ...); }
+    (std::make_index_sequence<EntityFactory<definition>::types.size()>{});
+  }
+
+  // If a behaviour's constructor throws, its type's `configure` reports that.
+  static shoal_status write(void*, const shoal_writer* writer) noexcept {
+    try {
+      Buffer out;
+      write_stored_shapes<StandardLibrary>(&add_all, out);
+      return write_chunks(*writer, out.view());
+    } catch (...) {
+      return SHOAL_STATUS_FAILED;
     }
   }
 
@@ -223,6 +265,7 @@ struct ModuleFunctions {
     if (wanted == Factory::id) return &Factory::table;
     if constexpr (!Definition::has_strategies && !Definition::has_formats) {
       if (wanted == SHOAL_SCHEMA_FACTORY_ID) return &SchemaFactory<definition>::table;
+      if (wanted == SHOAL_STORED_SHAPES_FACTORY_ID) return &StoredShapeFactory<definition>::table;
     }
     if constexpr (StoresOffsets<Shared>) {
       if (wanted == SHOAL_OFFSETS_FACTORY_ID) return &OffsetsFunctions<Shared>::factory;

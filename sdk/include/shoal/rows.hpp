@@ -161,6 +161,7 @@ class Map : public detail::Collection {
  public:
   using stored_key = Key;
   using stored_type = Value;
+  static std::string_view stored_kind() { return "Map"; }
   using Collection::Collection;
 
   bool contains(const Context& ctx, const KeyView<Key>& key) const {
@@ -217,6 +218,7 @@ class Set : public detail::Collection {
  public:
   using stored_key = Key;
   using stored_type = void;
+  static std::string_view stored_kind() { return "Set"; }
   using Collection::Collection;
 
   bool contains(const Context& ctx, const KeyView<Key>& key) const {
@@ -251,6 +253,7 @@ class Deque : public detail::Collection {
  public:
   using stored_key = detail::DequePosition;
   using stored_type = Value;
+  static std::string_view stored_kind() { return "Deque"; }
   using Collection::Collection;
 
   std::size_t size(const Context& ctx) const {

@@ -30,6 +30,7 @@ template <class Item>
 class Sequence : public detail::TimedQueues {
  public:
   using stored_type = Item;
+  static std::string_view stored_kind() { return "Sequence"; }
 
   // The last step must follow the first by at most `within`. Throws std::logic_error if that is negative.
   // Requires: `pattern` is a string literal.

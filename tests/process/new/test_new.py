@@ -4,6 +4,7 @@ Method: the program and the SDK are installed, and the tree is then moved to a p
 The README's session (tests/docs) builds and runs such a project, from a source build.
 """
 
+import json
 import os
 import pathlib
 import shutil
@@ -41,6 +42,15 @@ class New(unittest.TestCase):
         subprocess.run(["cmake", "-S", project, "-B", project / "build"], check=True)
         cache = (project / "build/CMakeCache.txt").read_text(encoding="utf-8")
         self.assertIn(f"shoal_DIR:PATH={self.prefix}/share/cmake/shoal\n", cache)
+
+    def test_the_testkit_is_compiled_once_for_all_tests(self):
+        self.new("project")
+        project = self.folder / "project"
+        subprocess.run(["cmake", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "."], cwd=project, check=True)
+        entries = json.loads((project / "compile_commands.json").read_text(encoding="utf-8"))
+        users = [pathlib.Path(one["file"]).name for one in entries if "COMPILED_TESTKIT" in one["command"]]
+        self.assertEqual(1, users.count("testkit.cpp"))
+        self.assertIn("counter_test.cpp", users)
 
     def test_the_template_for_topics_is_installed(self):
         self.assertTrue((self.prefix / "share/shoal/topic-template/.gitignore.in").exists())

@@ -1,6 +1,6 @@
 # Each module under test is a program of its own: a program has one shoal_module_entry.
 shoal_test(sdk_codec_test LABEL unit
-           SOURCES decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
+           SOURCES any_test.cpp decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
                    json_limits_test.cpp json_oracle_test.cpp msgpack_test.cpp standard_types_test.cpp
                    msgpack_foreign_test.cpp wide_struct_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)

@@ -1,5 +1,6 @@
 /* Shoal module ABI, extension "shoal.schema/1": the JSON Schemas of a module's messages and replies, from
- * which the host generates OpenAPI documents. The extension is optional. */
+ * which the host generates OpenAPI documents. The extension "shoal.stored-shapes/1" has the same table, and
+ * describes the module's states and rows, so that a host can compare two versions. Both are optional. */
 #ifndef SHOAL_ABI_SCHEMA_H
 #define SHOAL_ABI_SCHEMA_H
 
@@ -10,6 +11,7 @@ extern "C" {
 #endif
 
 #define SHOAL_SCHEMA_FACTORY_ID "shoal.schema/1"
+#define SHOAL_STORED_SHAPES_FACTORY_ID "shoal.stored-shapes/1"
 
 #define SHOAL_SCHEMA_BYTES_MAX 1048576u
 

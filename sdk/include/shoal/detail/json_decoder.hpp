@@ -6,10 +6,12 @@
 #include <cstdint>
 #include <cstring>
 #include <string_view>
+#include <vector>
 
 #include "shoal/buffer.hpp"
 #include "shoal/detail/json_grammar.hpp"
 #include "shoal/detail/json_number.hpp"
+#include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/read_cursor.hpp"
 #include "shoal/detail/value_reader.hpp"
 
@@ -87,6 +89,8 @@ class JsonParser : public ReadCursor {
     }
     return {at, at_};
   }
+
+  AnyValue keep() { return any_of_json(skip()); }
 
   void finish() const {
     const char* const at = grammar().space(at_);
@@ -195,6 +199,24 @@ class JsonParser : public ReadCursor {
 template <class Library>
 void decode_json(std::string_view text, const ValueSlot& value, const ReadOptions& options) {
   ValueReader<JsonParser>(text, options).read_all(value);
+}
+
+// Decodes an edited description of `former`, whose value may be null.
+template <class Library>
+[[gnu::cold]] void decode_edited_json(std::string_view text, const ValueSlot& value,
+                                      const ValueView& former) {
+  std::vector<ShownAny> shown;
+  Buffer description;
+  JsonWriter writer(description, Unwritable::escape);
+  writer.observe(&shown, [](void* list, std::string_view json, const AnyValue& any) {
+    static_cast<std::vector<ShownAny>*>(list)->push_back({std::string(json), any});
+  });
+  try {
+    if (former.value != nullptr) former.write(former.value, writer);
+  } catch (const EncodeError&) {
+    shown.clear();  // the operator may be repairing just that
+  }
+  decode_json<Library>(text, value, {.input = Input::settings, .is_description = true, .shown = shown});
 }
 
 }  // namespace shoal::detail

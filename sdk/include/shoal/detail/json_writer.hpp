@@ -38,6 +38,18 @@ class JsonWriter final : public ValueWriter {
   void text(std::string_view value) override { out_.commit(quote(value)); }
 
   void encoded(std::string_view bytes) override { put(bytes); }
+  void any(const AnyValue& value) override {
+    if (value.write_as_json == nullptr) return put(value.bytes);
+    const std::size_t start = out_.size() + (comma_due_ ? 1 : 0);
+    value.write_as_json(value.bytes, *this);
+    if (observer_ != nullptr) observer_(observer_context_, out_.view().substr(start), value);
+  }
+  // From now on, `any` passes each MessagePack value and its text to the observer.
+  using AnyObserver = void (*)(void* context, std::string_view json, const AnyValue& value);
+  void observe(void* context, AnyObserver observer) {
+    observer_context_ = context;
+    observer_ = observer;
+  }
   void begin_array(std::size_t) override { open('['); }
   void end_array() override { close(']'); }
   void begin_object(std::size_t) override { open('{'); }
@@ -51,6 +63,12 @@ class JsonWriter final : public ValueWriter {
     char* const to = quote(name);
     *to = ':';
     out_.commit(to + 1);
+    comma_due_ = false;
+  }
+  // Like `entry`, for a name that is a JSON string already.
+  void encoded_entry(std::string_view name) {
+    put(name);
+    out_.append(':');
     comma_due_ = false;
   }
 
@@ -171,6 +189,8 @@ class JsonWriter final : public ValueWriter {
   Unwritable unwritable_;
   std::string_view field_;  // the most recent field name, for error messages
   bool comma_due_ = false;
+  AnyObserver observer_ = nullptr;
+  void* observer_context_ = nullptr;
 };
 
 inline void write_json(const ValueView& value, Buffer& out, Unwritable unwritable) {

@@ -2,12 +2,14 @@
 // The parser of shoal::msgpack. It runs msgpack-cxx for one token at a time, so it needs constant memory and
 // knows the position of each value.
 
+#include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <string_view>
 
+#include "shoal/detail/any_conversion.hpp"
 #include "shoal/detail/msgpack_library.hpp"
 #include "shoal/detail/read_cursor.hpp"
 
@@ -90,6 +92,16 @@ class MsgpackParser : public ReadCursor {
     return {start, at_};
   }
 
+  AnyValue keep() {
+    const char* const start = at_;
+    const unsigned levels = skip_value(levels_left());
+    const auto write_as_json = [](std::string_view bytes, JsonWriter& json) {
+      MsgpackParser parser(bytes);
+      write_msgpack_as_json(parser, json);
+    };
+    return {std::string(start, at_), write_as_json, levels};
+  }
+
   void finish() const {
     if (at_ != end_) fail_at(at_, "", "trailing bytes after the value");
   }
@@ -107,10 +119,15 @@ class MsgpackParser : public ReadCursor {
     return {digits_, std::to_chars(digits_, std::end(digits_), value).ptr};
   }
 
-  void skip_value(unsigned levels) {
+  // Returns how deeply the value nests.
+  unsigned skip_value(unsigned levels) {
     const Token& token = next();
-    if (levels == 0 && (token.kind == Kind::array || token.kind == Kind::object)) fail_too_deep();
-    for (std::uint64_t left = child_count(token); left > 0; --left) skip_value(levels - 1);
+    if (token.kind != Kind::array && token.kind != Kind::object) return 0;
+    if (levels == 0) fail_too_deep();
+    unsigned deepest = 0;
+    for (std::uint64_t left = child_count(token); left > 0; --left)
+      deepest = std::max(deepest, skip_value(levels - 1));
+    return deepest + 1;
   }
 
   MsgpackTokenVisitor visitor_;

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "shoal/buffer.hpp"
+#include "shoal/detail/any_conversion.hpp"
 #include "shoal/detail/msgpack_library.hpp"
 #include "shoal/detail/value_writer.hpp"
 
@@ -39,7 +40,15 @@ class MsgpackWriter final : public ValueWriter {
     out_.append(value);
   }
 
+  void extension(char type, std::string_view data) {
+    packer().pack_ext(checked_size(data.size()), static_cast<std::int8_t>(type));
+    out_.append(data);
+  }
+
   void encoded(std::string_view bytes) override { out_.append(bytes); }
+  void any(const AnyValue& value) override {
+    value.write_as_json == nullptr ? write_json_as_msgpack(value.bytes, *this) : encoded(value.bytes);
+  }
   void begin_array(std::size_t count) override { packer().pack_array(checked_size(count)); }
   void end_array() override {}
   void begin_object(std::size_t count) override { packer().pack_map(checked_size(count)); }

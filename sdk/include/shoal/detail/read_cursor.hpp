@@ -61,6 +61,10 @@ class ReadCursor {
     for (std::size_t i = 64; i < input.size() && i < 512; i += 64) __builtin_prefetch(begin_ + i);
   }
 
+  const char* position() const { return at_; }
+  // Requires: `position` is an earlier result of `position()`.
+  void rewind(const char* position) { at_ = position; }
+
   Step& enter() {
     if (depth_ == depth_max) fail_too_deep();
     return steps_[depth_++] = {nullptr, 0, false};

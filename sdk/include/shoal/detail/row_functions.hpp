@@ -13,6 +13,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <vector>
 
 #include "shoal/abi/entity.h"
 #include "shoal/detail/boundary.hpp"
@@ -22,6 +23,7 @@
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/row_parser.hpp"
 #include "shoal/detail/row_values.hpp"
+#include "shoal/detail/stored_shape.hpp"
 #include "shoal/detail/unlisted_members.hpp"
 
 namespace shoal::detail {
@@ -46,8 +48,9 @@ inline const CollectionEntry& find_collection(std::span<const CollectionEntry> c
 }
 
 // `Value` is void for a set.
-template <class Value>
-void write_row_value([[maybe_unused]] const RowView& row, Buffer& out) {
+template <class Key, class Value>
+void write_row_value(const RowView& row, Buffer& out) {
+  row.key_as<Key>();
   if constexpr (std::is_void_v<Value>) {
     out.append("null");
   } else {
@@ -60,9 +63,12 @@ template <class T>
 CollectionEntry entry_of(const T& collection) {
   using Value = typename T::stored_type;
   using Key = typename T::stored_key;
-  CollectionEntry entry{collection.name(),       {},
-                        &write_row_value<Value>, &parse_key<Key>,
-                        &parse_value<Value>,     std::is_same_v<Key, DequePosition>};
+  CollectionEntry entry{collection.name(),
+                        {},
+                        &write_row_value<Key, Value>,
+                        &parse_key<Key>,
+                        &parse_value<Value>,
+                        std::is_same_v<Key, DequePosition>};
   if constexpr (!std::is_void_v<Value>) entry.unlisted = struct_with_unlisted_member<Value>();
   return entry;
 }
@@ -140,6 +146,11 @@ struct RowFunctions {
       return entries;
     }();
     return all;
+  }
+
+  static void add_shapes(std::string_view type, StoredShapeSink& shapes) {
+    for_each_collection(*std::make_unique<Behaviour>(),
+                        [&](const auto& field) { add_stored_shape(type, field, shapes); });
   }
 
   static void check(const Host& host, std::string_view type) { check_collections(host, type, collections()); }

@@ -47,14 +47,15 @@ void parse_value(std::string_view json, [[maybe_unused]] const std::optional<Row
   if constexpr (std::is_void_v<Value>) {
     if (json != "null") throw DecodeError("the value of a set's row must be null");
   } else {
-    Value value{};
-    read_validated(json, value);
     PreservedFields unknown;
+    std::optional<Value> before;
     try {
-      if (former) former->value_as<Value>(unknown);
+      if (former) before.emplace(former->value_as<Value>(unknown));
     } catch (const DecodeError&) {
       unknown = {};  // an undecodable row is replaced entirely
     }
+    Value value{};
+    read_validated(json, value, before ? &*before : nullptr);
     msgpack.encode(PreservingView<Value>{&value, &unknown}.view(), out);
   }
 }

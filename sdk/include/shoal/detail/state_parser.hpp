@@ -15,8 +15,8 @@ shoal_status parse_state(void*, void* slot, const void* former, shoal_bytes json
                          const shoal_writer* error) noexcept {
   const auto parse = [&] {
     Slot& target = *static_cast<Slot*>(slot);
-    read_validated(to_view(json), target.behaviour);
     const auto* source = static_cast<const Slot*>(former);
+    read_validated(to_view(json), target.behaviour, source == nullptr ? nullptr : &source->behaviour);
     if (source == nullptr || source->preserved == nullptr) return;
     target.preserved = std::make_unique<PreservedFields>(*source->preserved);
     discard_orphans(source->behaviour, *target.preserved);

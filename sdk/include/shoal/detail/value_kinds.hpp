@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "shoal/detail/any_value.hpp"
 #include "shoal/fields.hpp"
 
 namespace shoal::detail {
@@ -191,6 +192,7 @@ constexpr std::string_view alternative_name() {
            : Integer<T>                  ? "integer"
            : Real<T>                     ? "number"
            : Text<T>                     ? "string"
+           : Opaque<T>                   ? "any"
            : Duration<T>                 ? "duration"
            : TimePoint<T>                ? "time"
            : Dictionary<T> || Variant<T> ? "object"
@@ -238,7 +240,7 @@ struct UnsupportedFieldType {
   static_assert(
       MsgpackDefined<T>,
       "unsupported field type: use bool, an integer, float, double, std::string, an enum, a struct "
-      "with SHOAL_FIELDS, a std::chrono duration or system_clock time point, or a std::optional, "
+      "with SHOAL_FIELDS, shoal::Any, a std::chrono duration or system_clock time point, or a std::optional, "
       "variant, pair, tuple, array, vector, deque, set, map, unordered_set or unordered_map of these "
       "(std::string_view can only be encoded)");
 };

@@ -9,6 +9,7 @@
 //   std::string_view key()          valid until the parser's next call
 //   std::string_view key_among(f)   like `key`, but may first skip members whose filter_bit is not in f
 //   std::string_view skip()         validates and consumes a whole value, and returns its bytes
+//   AnyValue keep()                 like `skip`, but returns a copy of the value
 //   void finish()                   rejects trailing bytes
 
 #include <bit>
@@ -51,9 +52,13 @@ class ValueReader {
 
   static constexpr std::size_t name_bytes_max = 64;  // the limit for an unknown field's name in an error
 
-  [[gnu::noinline]] void read(ValueSlot slot) { assign(slot, in_.next()); }
+  [[gnu::noinline]] void read(ValueSlot slot) {
+    const char* const start = in_.position();
+    assign(slot, in_.next(), start);
+  }
 
-  [[gnu::always_inline]] void assign(ValueSlot slot, const Token token) {
+  // `start` is the position of the token.
+  [[gnu::always_inline]] void assign(ValueSlot slot, const Token token, const char* start) {
     for (; slot.target->kind == Kind::optional; slot = slot.target->child(slot.value, 0)) {
       if (token.kind == Token::Kind::null) return slot.target->clear(slot.value);
     }
@@ -82,7 +87,7 @@ class ValueReader {
         expect(token, Token::Kind::array);
         return read_array(slot, token.number);
       case Kind::variant:
-        if (token.kind != Token::Kind::object) return assign_bare_alternative(slot, token);
+        if (token.kind != Token::Kind::object) return assign_bare_alternative(slot, token, start);
         return read_variant(slot, token.number);
       case Kind::dictionary:
         expect(token, Token::Kind::object);
@@ -94,8 +99,20 @@ class ValueReader {
         }
         expect(token, Token::Kind::object);
         return read_struct(slot, token.number);
+      case Kind::any:
+        return read_any(slot, start);
       case Kind::optional:
         return;
+    }
+  }
+
+  [[gnu::noinline]] void read_any(ValueSlot slot, const char* start) {
+    in_.rewind(start);
+    AnyValue& any = *static_cast<AnyValue*>(slot.value) = in_.keep();
+    for (const ShownAny& shown : options_.shown) {
+      if (shown.json != any.bytes) continue;
+      any = shown.value;
+      return;
     }
   }
 
@@ -225,7 +242,7 @@ class ValueReader {
   }
 
   // In a message, a scalar or an array selects its alternative by itself, as the value of an Avro union must.
-  [[gnu::noinline, gnu::cold]] void assign_bare_alternative(ValueSlot slot, Token token) {
+  [[gnu::noinline, gnu::cold]] void assign_bare_alternative(ValueSlot slot, Token token, const char* start) {
     using enum Token::Kind;
     constexpr std::pair<Token::Kind, std::string_view> choices[] = {
         {boolean, "boolean"}, {natural, "integer"}, {negative, "integer"}, {natural, "number"},
@@ -235,7 +252,8 @@ class ValueReader {
     for (const auto& [kind, name] : choices) {
       if (kind != token.kind || options_.input != Input::message) continue;
       const std::size_t index = index_of(name, slot.target->names);
-      if (index < slot.target->names.size()) return assign(slot.target->child(slot.value, index), token);
+      if (index < slot.target->names.size())
+        return assign(slot.target->child(slot.value, index), token, start);
     }
     mismatch("an object", token.kind);
   }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <utility>
 
 #include "shoal/codec.hpp"
 #include "shoal/detail/unlisted_members.hpp"
@@ -26,6 +27,7 @@ struct ShapeMember {
   std::string_view name;
   ShapeOf shape = nullptr;
   bool is_required = false;
+  std::int64_t number = 0;  // of an enumerator
 };
 
 struct Shape {
@@ -55,18 +57,40 @@ struct Shape {
   ShapeOf key = nullptr;
   std::string_view name = {};  // the C++ name of an enumeration or an object
   std::span<const ShapeMember> members = {};
+  std::span<const std::string_view> removed = {};  // the former fields of an object
+  TickLength unit = {0, 1};                        // of a duration; otherwise 0
 };
 
 // Raw stands for any value, and void for none. The result's address identifies T.
 template <class T>
 const Shape& shape_of();
 
+// Extracts an enumerator's name from a signature that ends in "value = Enum::name]". For a number without an
+// enumerator, compilers write a cast there, and the result is empty.
+template <auto value>
+constexpr auto enumerator_name() {
+  const std::string_view signature = __PRETTY_FUNCTION__;
+  const std::string_view name = signature.substr(signature.find_last_of(":)") + 1);
+  return name.front() == '-' || (name.front() >= '0' && name.front() <= '9')
+             ? std::string_view()
+             : name.substr(0, name.size() - 1);
+}
+
+// The numbers from 0 to 31 of an enum class without SHOAL_ENUM. Their names show a host if the enumerators
+// are reordered.
+template <class T>
+inline constexpr auto numbered_members = []<std::size_t... number>(std::index_sequence<number...>) {
+  return std::array{ShapeMember{.name = enumerator_name<static_cast<T>(number)>(), .number = number}...};
+}
+(std::make_index_sequence<32>{});
+
 template <class T>
 constexpr auto make_shape_members() {
   if constexpr (NamedEnum<T>) {
     constexpr auto known = enumerators<T>();
     std::array<ShapeMember, known.size()> members{};
-    for (std::size_t i = 0; i < known.size(); ++i) members[i].name = known[i].name;
+    for (std::size_t i = 0; i < known.size(); ++i)
+      members[i] = {.name = known[i].name, .number = static_cast<std::int64_t>(known[i].value)};
     return members;
   } else if constexpr (Tuple<T> || Variant<T>) {
     auto members = Parts<T>::apply([]<class... Part>() {
@@ -92,7 +116,7 @@ inline constexpr auto shape_members = make_shape_members<T>();
 template <class T>
 constexpr Shape make_shape() {
   using Kind = Shape::Kind;
-  if constexpr (std::is_same_v<T, Raw> || MsgpackDefined<T>) {
+  if constexpr (std::is_same_v<T, Raw> || Opaque<T> || MsgpackDefined<T>) {
     return {.kind = Kind::any};
   } else if constexpr (std::is_void_v<T>) {
     return {.kind = Kind::none};
@@ -104,7 +128,10 @@ constexpr Shape make_shape() {
     return {.kind = Kind::enumeration, .name = type_name<T>(), .members = shape_members<T>};
   } else if constexpr (Integer<T> || Enum<T> || TimePoint<T>) {
     using Limits = std::numeric_limits<typename NumberOf<T>::type>;
-    return {.kind = TimePoint<T> ? Kind::time : Kind::integer, .min = Limits::min(), .max = Limits::max()};
+    Shape number{
+        .kind = TimePoint<T> ? Kind::time : Kind::integer, .min = Limits::min(), .max = Limits::max()};
+    if constexpr (Enum<T> && !std::is_convertible_v<T, int>) number.members = numbered_members<T>;
+    return number;
   } else if constexpr (Text<T>) {
     return {.kind = Kind::text};
   } else if constexpr (Optional<T>) {
@@ -116,16 +143,20 @@ constexpr Shape make_shape() {
   } else if constexpr (Tuple<T> || Variant<T>) {
     return {.kind = Tuple<T> ? Kind::tuple : Kind::variant, .members = shape_members<T>};
   } else if constexpr (Duration<T>) {
-    return make_shape<typename T::rep>();
+    Shape ticks = make_shape<typename T::rep>();
+    ticks.unit = {T::period::num, T::period::den};
+    return ticks;
   } else if constexpr (Dictionary<T>) {
     return {.kind = Kind::dictionary,
             .element = &shape_of<typename T::mapped_type>,
             .key = &shape_of<typename T::key_type>};
   } else if constexpr (Described<T>) {
-    return {.kind = Kind::object, .name = type_name<T>(), .members = shape_members<T>};
+    return {.kind = Kind::object,
+            .name = type_name<T>(),
+            .members = shape_members<T>,
+            .removed = removed_names<T>};
   } else {
-    [[maybe_unused]] const UnsupportedFieldType<T> unsupported;
-    return {};
+    return {};  // the code that encodes or decodes the value reports the unsupported type
   }
 }
 

@@ -50,6 +50,7 @@ struct ReadOptions {
   Input input = Input::message;
   PreservedFields* preserved = nullptr;  // receives the unknown fields of stored input; may be null
   bool is_description = false;           // the input is JSON that was written with Unwritable::escape
+  std::span<const ShownAny> shown = {};  // what an Any becomes if it has the same text
 };
 
 struct Target;
@@ -84,7 +85,8 @@ struct Target {
     tuple,
     variant,
     dictionary,
-    object
+    object,
+    any
   };
 
   Kind kind = Kind::boolean;
@@ -271,6 +273,9 @@ constexpr Target make_target() {
     return make_number_target<T>();
   } else if constexpr (std::is_same_v<T, std::string>) {
     return {.kind = Kind::text};
+  } else if constexpr (Opaque<T>) {
+    static_assert(std::is_standard_layout_v<T>, "derive no class with data members from shoal::Any");
+    return {.kind = Kind::any};
   } else if constexpr (Described<T>) {
     return make_struct_target<T>();
   } else if constexpr (Optional<T> || List<T>) {

@@ -29,6 +29,7 @@ class ValueWriter {
   virtual void text(std::string_view value) = 0;
   // Writes a complete value that is already encoded with this codec.
   virtual void encoded(std::string_view bytes) = 0;
+  virtual void any(const AnyValue& value) = 0;
   virtual void begin_array(std::size_t count) = 0;
   virtual void end_array() = 0;
   virtual void begin_object(std::size_t count) = 0;
@@ -142,6 +143,10 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
     write_value(static_cast<typename NumberOf<T>::type>(value), writer, depth);
   } else if constexpr (Text<T>) {
     writer.text(value);
+  } else if constexpr (Opaque<T>) {
+    const AnyValue& any = value;
+    for (unsigned level = 0; level < any.levels; ++level) depth = enter(depth);
+    any.bytes.empty() ? writer.null() : writer.any(any);
   } else if constexpr (Optional<T>) {
     if (value) {
       write_value(*value, writer, depth);

@@ -20,6 +20,14 @@ namespace shoal::detail {
 class WindowPanes : public Operator {
  public:
   using stored_key = std::tuple<Timestamp, Timestamp, Milliseconds, Milliseconds, Milliseconds>;
+  // Windows of another shape cannot continue the open ones.
+  std::string stored_kind() const {
+    const auto text = [](Milliseconds length) { return std::to_string(length.count()) + " ms"; };
+    if (function_ != nullptr) return "Windows(by a function)";
+    if (grid_.is_session()) return "Windows(gap " + text(grid_.size) + ")";
+    return "Windows(size " + text(grid_.size) + ", step " + text(grid_.step) + ", offset " +
+           text(grid_.offset) + ")";
+  }
 
  protected:
   struct Pane {

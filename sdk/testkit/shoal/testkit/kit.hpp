@@ -68,6 +68,13 @@ struct RecordInput {
 
 using Body = std::optional<std::string_view>;
 
+// Identifies a topic's partition, or a type's entity. The value differs from a host's.
+inline std::uint64_t origin_of(const std::string& group, const std::string& member) {
+  std::uint64_t hash = 0;
+  for (const char byte : group + '/' + member) hash = Random(hash + static_cast<unsigned char>(byte))();
+  return hash;
+}
+
 // The state that all kits of a Pipeline share. A standalone Kit has its own.
 struct SharedHost {
   SharedHost(const shoal_module* entry, Table module_config)
@@ -308,7 +315,19 @@ class Kit {
 
 }  // namespace shoal::testkit
 
+// The installed CMake package compiles Kit's members once per project (testkit.cpp). That library serves only
+// the default mode of libstdc++, because a test program may choose another one for itself.
+#if defined(SHOAL_COMPILED_TESTKIT) && _GLIBCXX_USE_CXX11_ABI && !defined(_GLIBCXX_DEBUG)
+#ifdef SHOAL_DETAIL_COMPILES_TESTKIT
+#define SHOAL_DETAIL_KIT
+#endif
+#else
+#define SHOAL_DETAIL_KIT inline
+#endif
+
+#ifdef SHOAL_DETAIL_KIT
 #include "shoal/testkit/kit_clock.hpp"
 #include "shoal/testkit/kit_state.hpp"
 #include "shoal/testkit/kit_turns.hpp"
 #include "shoal/testkit/kit_watermark.hpp"
+#endif

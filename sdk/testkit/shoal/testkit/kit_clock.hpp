@@ -7,7 +7,7 @@
 
 namespace shoal::testkit {
 
-inline std::optional<Kit::Due> Kit::next_due() const {
+SHOAL_DETAIL_KIT std::optional<Kit::Due> Kit::next_due() const {
   std::optional<Due> first;
   const auto consider = [&](Due due) {
     if (!first || due.at_ms < first->at_ms) first = std::move(due);
@@ -27,7 +27,7 @@ inline std::optional<Kit::Due> Kit::next_due() const {
   return first;
 }
 
-inline std::vector<Turn> Kit::advance(Milliseconds duration) {
+SHOAL_DETAIL_KIT std::vector<Turn> Kit::advance(Milliseconds duration) {
   constexpr std::size_t turns_max = 10'000;
   require(duration >= Milliseconds::zero(), "advance: the duration is negative");
   const std::int64_t until_ns = now_ns_ + duration.count() * 1'000'000;
@@ -54,7 +54,7 @@ Schedule take_schedule(Schedules& schedules, const Key& key) {
   return schedule;
 }
 
-inline Turn Kit::fire(const Due& due) {
+SHOAL_DETAIL_KIT Turn Kit::fire(const Due& due) {
   const std::string& id = due.entity_id;
   if (due.kind == DueKind::deadline) {
     const OpenAsk open = asking_.at(due.ask_number);
@@ -74,7 +74,7 @@ inline Turn Kit::fire(const Due& due) {
   return in_order(id, {phase, [this, due, phase, schedule] { return call_scheduled(due, phase, schedule); }});
 }
 
-inline Turn Kit::call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule) {
+SHOAL_DETAIL_KIT Turn Kit::call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule) {
   const std::string& id = due.entity_id;
   if (auto failed = activate(id, nullptr)) return *failed;
   const Call call = [&](void* slot, TurnRecorder& recorder) {
@@ -93,7 +93,7 @@ inline Turn Kit::call_scheduled(const Due& due, shoal_phase phase, const Schedul
   return turn;
 }
 
-inline Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
+SHOAL_DETAIL_KIT Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
   require(asking_.contains(ask.number),
           "ask '" + ask.message +
               "' is no longer pending: it was answered, it timed out, or its entity left memory");
@@ -102,7 +102,7 @@ inline Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
   return run_reply(ask, reply);
 }
 
-inline Turn Kit::waiting_turn(shoal_phase phase, const std::string& id) {
+SHOAL_DETAIL_KIT Turn Kit::waiting_turn(shoal_phase phase, const std::string& id) {
   Turn turn;
   turn.phase = phase;
   turn.entity_id = id;
@@ -110,7 +110,7 @@ inline Turn Kit::waiting_turn(shoal_phase phase, const std::string& id) {
   return turn;
 }
 
-inline Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
+SHOAL_DETAIL_KIT Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
   if (ask.parallelism == 0) return reply_turn(ask, reply, std::nullopt);
   std::deque<OrderedAsk>& asks = ask_queues_.at(ask.asker).asks;
   for (OrderedAsk& ordered : asks) {
@@ -123,7 +123,7 @@ inline Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
 }
 
 // Runs the entity's next reply in order, or else its next record. Returns std::nullopt if both have to wait.
-inline std::optional<Turn> Kit::run_ordered(const std::string& id) {
+SHOAL_DETAIL_KIT std::optional<Turn> Kit::run_ordered(const std::string& id) {
   AskQueue& queue = ask_queues_.at(id);
   if (!queue.asks.empty() && queue.asks.front().reply) {
     const OrderedAsk next = std::move(queue.asks.front());
@@ -136,14 +136,15 @@ inline std::optional<Turn> Kit::run_ordered(const std::string& id) {
   return deliver(id, record);
 }
 
-inline Turn Kit::reply_turn(const Ask& ask, const ReplyData& reply, const std::optional<Delivery>& record) {
+SHOAL_DETAIL_KIT Turn Kit::reply_turn(const Ask& ask, const ReplyData& reply,
+                                      const std::optional<Delivery>& record) {
   const auto attempt = [this, ask, reply, record] {
     return call_on_reply(ask, reply, record ? &*record : nullptr);
   };
   return in_order(ask.asker, {SHOAL_PHASE_REPLY, attempt, ask.event_time.value_or(Timestamp::max())});
 }
 
-inline Turn Kit::call_on_reply(const Ask& ask, const ReplyData& reply, const Delivery* record) {
+SHOAL_DETAIL_KIT Turn Kit::call_on_reply(const Ask& ask, const ReplyData& reply, const Delivery* record) {
   if (auto failed = activate(ask.asker, nullptr)) return *failed;
   Incarnation& entity = in_memory(ask.asker);
   entity.last_message_ms = now_ms();
@@ -160,11 +161,11 @@ inline Turn Kit::call_on_reply(const Ask& ask, const ReplyData& reply, const Del
   return turn;
 }
 
-inline Turn Kit::answer(const Ask& ask, std::string_view body, const Codec& codec) {
+SHOAL_DETAIL_KIT Turn Kit::answer(const Ask& ask, std::string_view body, const Codec& codec) {
   return resume(ask, {Status::ok, codec.id, std::string(body)});
 }
 
-inline Turn Kit::refuse(const Ask& ask, Status status, std::string_view reason) {
+SHOAL_DETAIL_KIT Turn Kit::refuse(const Ask& ask, Status status, std::string_view reason) {
   require(status != Status::ok, "refuse: the status must be an error");
   return resume(ask, {status, SHOAL_CODEC_BYTES, std::string(reason)});
 }

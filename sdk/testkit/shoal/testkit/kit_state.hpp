@@ -37,15 +37,15 @@ class ChunkedReader {
   shoal_reader abi_;
 };
 
-inline Incarnation& Kit::in_memory(std::string_view id) {
+SHOAL_DETAIL_KIT Incarnation& Kit::in_memory(std::string_view id) {
   const auto found = entities_.find(std::string(id));
   require(found != entities_.end(), "entity '" + std::string(id) + "' is not in memory");
   return *found->second;
 }
 
-inline std::string Kit::save(std::string_view id) { return save_as(id, type_->state_version); }
+SHOAL_DETAIL_KIT std::string Kit::save(std::string_view id) { return save_as(id, type_->state_version); }
 
-inline std::string Kit::save_as(std::string_view id, std::uint32_t state_version) {
+SHOAL_DETAIL_KIT std::string Kit::save_as(std::string_view id, std::uint32_t state_version) {
   const std::string type = "type '" + std::string(type_->name) + "'";
   require(type_->save != nullptr, type + " has no save");
   require(state_version >= state_version_min() && state_version <= type_->state_version,
@@ -61,8 +61,8 @@ inline std::string Kit::save_as(std::string_view id, std::uint32_t state_version
   return writer.text();
 }
 
-inline Status Kit::load_in_chunks(std::string_view id, std::uint32_t state_version, std::string_view state,
-                                  std::size_t chunk_bytes) {
+SHOAL_DETAIL_KIT Status Kit::load_in_chunks(std::string_view id, std::uint32_t state_version,
+                                            std::string_view state, std::size_t chunk_bytes) {
   require(type_->load != nullptr, "type '" + std::string(type_->name) + "' has no load");
   const std::string name(id);
   discard(name);
@@ -74,16 +74,16 @@ inline Status Kit::load_in_chunks(std::string_view id, std::uint32_t state_versi
   return Status{status};
 }
 
-inline Status Kit::load(std::string_view id, std::uint32_t state_version, std::string_view state) {
+SHOAL_DETAIL_KIT Status Kit::load(std::string_view id, std::uint32_t state_version, std::string_view state) {
   return load_in_chunks(id, state_version, state, state.size() + 1);
 }
 
-inline Status Kit::reload(std::string_view id) {
+SHOAL_DETAIL_KIT Status Kit::reload(std::string_view id) {
   const std::string state = save(id);
   return load_in_chunks(id, type_->state_version, state, 1);
 }
 
-inline std::string Kit::describe(std::string_view id) {
+SHOAL_DETAIL_KIT std::string Kit::describe(std::string_view id) {
   require(type_->describe != nullptr, "type '" + std::string(type_->name) + "' has no describe");
   StringWriter writer(std::size_t{1} << 30);
   const shoal_status status = type_->describe(type_instance_, in_memory(id).slot.memory(), writer.abi());
@@ -92,7 +92,7 @@ inline std::string Kit::describe(std::string_view id) {
   return writer.text();
 }
 
-inline std::vector<std::string> Kit::describe_rows(std::string_view id) {
+SHOAL_DETAIL_KIT std::vector<std::string> Kit::describe_rows(std::string_view id) {
   require(type_->describe_row != nullptr, "type '" + std::string(type_->name) + "' has no describe_row");
   std::vector<std::string> described;
   for (const auto& [key, value] : rows(id)) {
@@ -105,23 +105,23 @@ inline std::vector<std::string> Kit::describe_rows(std::string_view id) {
   return described;
 }
 
-inline const std::vector<Event>& Kit::events(std::string_view id) const {
+SHOAL_DETAIL_KIT const std::vector<Event>& Kit::events(std::string_view id) const {
   static const std::vector<Event> none;
   const auto found = events_.find(std::string(id));
   return found == events_.end() ? none : found->second;
 }
 
-inline bool Kit::empty() const {
+SHOAL_DETAIL_KIT bool Kit::empty() const {
   return entities_.empty() && events_.empty() && reminders_.empty() && alarms_.by_time().empty() &&
          std::all_of(rows_.begin(), rows_.end(), [](const auto& entity) { return entity.second.empty(); });
 }
 
-inline Turn Kit::stop(std::string_view id, StopReason reason) {
+SHOAL_DETAIL_KIT Turn Kit::stop(std::string_view id, StopReason reason) {
   in_memory(id);
   return last_turn(std::string(id), reason);
 }
 
-inline std::string Kit::last_line() const {
+SHOAL_DETAIL_KIT std::string Kit::last_line() const {
   const auto lines = shared_->host.lines();
   return lines.empty() ? "the module logged no reason" : lines.back().text;
 }

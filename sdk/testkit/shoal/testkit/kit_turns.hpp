@@ -9,12 +9,13 @@
 
 namespace shoal::testkit {
 
-inline Kit::Kit(std::string_view type, KitOptions options)
+SHOAL_DETAIL_KIT Kit::Kit(std::string_view type, KitOptions options)
     : Kit(std::make_shared<SharedHost>(options.module, std::move(options.module_config)), type, options) {
   shared_->host.end_setup();
 }
 
-inline Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const KitOptions& options)
+SHOAL_DETAIL_KIT Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type,
+                          const KitOptions& options)
     : shared_(std::move(shared)),
       type_config_(options.config),
       sinks_(options.sinks),
@@ -35,12 +36,12 @@ inline Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const
   }
 }
 
-inline Kit::~Kit() {
+SHOAL_DETAIL_KIT Kit::~Kit() {
   for (const auto& [id, entity] : entities_) type_->destroy(type_instance_, entity->slot.memory());
   if (type_->configure != nullptr && type_->release != nullptr) type_->release(type_instance_);
 }
 
-inline std::uint32_t Kit::message_index(std::string_view message) const {
+SHOAL_DETAIL_KIT std::uint32_t Kit::message_index(std::string_view message) const {
   std::string names;
   for (std::uint32_t i = 0; i < type_->message_count; ++i) {
     if (type_->messages[i].name == message) return i;
@@ -50,13 +51,13 @@ inline std::uint32_t Kit::message_index(std::string_view message) const {
                "'; it has: " + names);
 }
 
-inline std::uint64_t Kit::next_random() {
+SHOAL_DETAIL_KIT std::uint64_t Kit::next_random() {
   Random random(random_state_);
   random_state_ += 0x9e3779b97f4a7c15U;
   return random();
 }
 
-inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
+SHOAL_DETAIL_KIT TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
   TurnStart made{phase, id, now_ns_, next_random(), std::nullopt, std::nullopt};
   if (time_ != TimeFrom::none) made.timing = SHOAL_TIMING_UNTIMED;
   if (!workers_) return made;
@@ -68,7 +69,7 @@ inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
   return made;
 }
 
-inline TurnEnvironment Kit::environment_of(Incarnation* entity) {
+SHOAL_DETAIL_KIT TurnEnvironment Kit::environment_of(Incarnation* entity) {
   TurnEnvironment environment;
   environment.type = type_;
   environment.replicas = &shared_->replicas;
@@ -127,7 +128,8 @@ struct RecordView {
   const Delivery* delivery_;
 };
 
-inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery) {
+SHOAL_DETAIL_KIT Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call,
+                               const Delivery* delivery) {
   environments_.push_back(environment_of(&entity));
   if (delivery != nullptr) {
     start.ask_number = delivery->ask_number;
@@ -148,7 +150,7 @@ inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, con
   return finish(recorder, entity, delivery);
 }
 
-inline Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
+SHOAL_DETAIL_KIT Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
   require(misuse_.empty(), misuse_);
   Turn& turn = recorder.turn;
   if (turn.ok()) {
@@ -170,7 +172,7 @@ inline Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, const Deliv
   return failed;
 }
 
-inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
+SHOAL_DETAIL_KIT void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
   Turn& turn = recorder.turn;
   PendingEffects& pending_effects = recorder.pending_effects;
   for (auto& [name, schedule] : pending_effects.timers) {
@@ -207,7 +209,7 @@ inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Deliv
   commit_replies(recorder);
 }
 
-inline void Kit::commit_replies(TurnRecorder& recorder) {
+SHOAL_DETAIL_KIT void Kit::commit_replies(TurnRecorder& recorder) {
   Turn& turn = recorder.turn;
   for (PendingReply& pending : recorder.pending_effects.replies) {
     shared_->replies[pending.ask_number] = pending.reply;
@@ -220,7 +222,7 @@ inline void Kit::commit_replies(TurnRecorder& recorder) {
 }
 
 // Constructs an entity. Returns the turn only if it failed.
-inline std::optional<Turn> Kit::construct(const std::string& id, const Delivery* delivery) {
+SHOAL_DETAIL_KIT std::optional<Turn> Kit::construct(const std::string& id, const Delivery* delivery) {
   auto entity = std::make_unique<Incarnation>(*type_);
   entity->last_message_ms = now_ms();
   const Turn turn = run(
@@ -235,14 +237,14 @@ inline std::optional<Turn> Kit::construct(const std::string& id, const Delivery*
 }
 
 // Constructs the entity and replays its events, unless it is active. Returns the turn only if it failed.
-inline std::optional<Turn> Kit::activate(const std::string& id, const Delivery* delivery) {
+SHOAL_DETAIL_KIT std::optional<Turn> Kit::activate(const std::string& id, const Delivery* delivery) {
   if (entities_.contains(id)) return std::nullopt;
   if (auto failed = construct(id, delivery)) return failed;
   recover(id, *entities_.at(id));
   return std::nullopt;
 }
 
-inline void Kit::recover(const std::string& id, Incarnation& entity) {
+SHOAL_DETAIL_KIT void Kit::recover(const std::string& id, Incarnation& entity) {
   const auto found = events_.find(id);
   if (found == events_.end()) return;
   for (const Event& event : found->second) {
@@ -263,7 +265,7 @@ inline void Kit::recover(const std::string& id, Incarnation& entity) {
   }
 }
 
-inline void Kit::discard(const std::string& id) {
+SHOAL_DETAIL_KIT void Kit::discard(const std::string& id) {
   const auto found = entities_.find(id);
   if (found == entities_.end()) return;
   type_->destroy(type_instance_, found->second->slot.memory());
@@ -275,13 +277,13 @@ inline void Kit::discard(const std::string& id) {
 }
 
 // Runs the turn, unless an earlier one of the entity has yet to be repeated.
-inline Turn Kit::in_order(const std::string& id, const Attempt& attempt) {
+SHOAL_DETAIL_KIT Turn Kit::in_order(const std::string& id, const Attempt& attempt) {
   Turn turn = retries_.contains(id) ? waiting_turn(attempt.phase, id) : attempt.run();
   if (turn.waits || turn.status == Status::retry) retries_[id].push_back(attempt);
   return turn;
 }
 
-inline Turn Kit::repeat(std::string_view id) {
+SHOAL_DETAIL_KIT Turn Kit::repeat(std::string_view id) {
   auto waiting = retries_.extract(std::string(id));
   require(!waiting.empty(), "repeat: no turn of entity '" + std::string(id) + "' has thrown Retry");
   const std::vector<Attempt>& attempts = waiting.mapped();
@@ -293,7 +295,7 @@ inline Turn Kit::repeat(std::string_view id) {
   return first;
 }
 
-inline Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
+SHOAL_DETAIL_KIT Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
   const auto attempt = [this, id, delivery] {
     Turn turn = receive(id, delivery);
     if (delivery.receipt_number && !turn.stashed && turn.status != Status::retry)
@@ -303,7 +305,7 @@ inline Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
   return in_order(id, {SHOAL_PHASE_RECEIVE, attempt, delivery.hold()});
 }
 
-inline Turn Kit::receive(const std::string& id, const Delivery& delivery) {
+SHOAL_DETAIL_KIT Turn Kit::receive(const std::string& id, const Delivery& delivery) {
   if (auto failed = activate(id, &delivery)) {
     if (delivery.ask_number && failed->status != Status::retry) {
       failed->reply = ReplyData{failed->status, SHOAL_CODEC_BYTES, failed->error};
@@ -325,7 +327,7 @@ inline Turn Kit::receive(const std::string& id, const Delivery& delivery) {
 
 // Handles the immediate consequences of a turn: discards a failed entity, calls `on_stop`, or redelivers
 // unstashed messages.
-inline void Kit::after(Turn& turn) {
+SHOAL_DETAIL_KIT void Kit::after(Turn& turn) {
   const std::string id = turn.entity_id;
   if (!turn.ok() && turn.status != Status::dead_letter) {
     if (turn.status != Status::undecodable && turn.status != Status::retry) discard(id);
@@ -341,7 +343,7 @@ inline void Kit::after(Turn& turn) {
   for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
 }
 
-inline void Kit::erase(Turn& turn) {
+SHOAL_DETAIL_KIT void Kit::erase(Turn& turn) {
   const std::string id = turn.entity_id;
   discard(id);
   events_.erase(id);
@@ -351,7 +353,7 @@ inline void Kit::erase(Turn& turn) {
   turn.stopped.reset();
 }
 
-inline Turn Kit::last_turn(const std::string& id, StopReason reason) {
+SHOAL_DETAIL_KIT Turn Kit::last_turn(const std::string& id, StopReason reason) {
   Turn turn;
   turn.phase = SHOAL_PHASE_STOP;
   turn.entity_id = id;
@@ -369,7 +371,7 @@ inline Turn Kit::last_turn(const std::string& id, StopReason reason) {
   return turn;
 }
 
-inline Turn Kit::start(std::string_view id) {
+SHOAL_DETAIL_KIT Turn Kit::start(std::string_view id) {
   require(!active(id), "start: entity '" + std::string(id) + "' is already active");
   Turn constructed;
   constructed.phase = SHOAL_PHASE_CONSTRUCT;
@@ -377,8 +379,8 @@ inline Turn Kit::start(std::string_view id) {
   return activate(constructed.entity_id, nullptr).value_or(constructed);
 }
 
-inline Turn Kit::tell(std::string_view id, std::string_view message, Body body,
-                      std::optional<Timestamp> event_time) {
+SHOAL_DETAIL_KIT Turn Kit::tell(std::string_view id, std::string_view message, Body body,
+                                std::optional<Timestamp> event_time) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
@@ -387,8 +389,8 @@ inline Turn Kit::tell(std::string_view id, std::string_view message, Body body,
   return deliver_from_upstream(std::string(id), std::move(delivery));
 }
 
-inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
-                     std::optional<Timestamp> event_time, std::optional<std::string> request_id) {
+SHOAL_DETAIL_KIT Turn Kit::ask(std::string_view id, std::string_view message, Body body,
+                               std::optional<Timestamp> event_time, std::optional<std::string> request_id) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
@@ -401,7 +403,7 @@ inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
 }
 
 // Returns a turn that has only the id of the record's entity, or the reason why the record names none.
-inline Turn Kit::address(const RecordInput& input, std::uint32_t index) const {
+SHOAL_DETAIL_KIT Turn Kit::address(const RecordInput& input, std::uint32_t index) const {
   Turn turn;
   if (input.id == IdFrom::key) {
     turn.entity_id = workers_ ? std::to_string(input.partition) : input.key.value_or("");
@@ -427,7 +429,7 @@ inline Turn Kit::address(const RecordInput& input, std::uint32_t index) const {
 }
 
 // Applies the module's `admit` hook and then the host's own rules. Returns a turn if the record is rejected.
-inline std::optional<Turn> Kit::refusal_of(const std::string& id, const Delivery& delivery) {
+SHOAL_DETAIL_KIT std::optional<Turn> Kit::refusal_of(const std::string& id, const Delivery& delivery) {
   Turn refused;
   refused.entity_id = id;
   refused.status = Status::dead_letter;
@@ -458,7 +460,7 @@ inline std::optional<Turn> Kit::refusal_of(const std::string& id, const Delivery
   return refused;
 }
 
-inline Turn Kit::record(std::string_view message, RecordInput input) {
+SHOAL_DETAIL_KIT Turn Kit::record(std::string_view message, RecordInput input) {
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.from_record = true;
@@ -483,7 +485,7 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   return waiting_turn(SHOAL_PHASE_RECEIVE, id);
 }
 
-inline std::optional<ReplyData> Kit::reply_to(const Turn& ask) const {
+SHOAL_DETAIL_KIT std::optional<ReplyData> Kit::reply_to(const Turn& ask) const {
   require(ask.ask_number.has_value(), "reply_to: the turn did not handle an ask");
   return shared_->replies.at(*ask.ask_number);
 }

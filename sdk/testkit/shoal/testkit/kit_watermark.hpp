@@ -8,15 +8,8 @@
 
 namespace shoal::testkit {
 
-// Identifies a topic's partition, or a type's entity. The value differs from a host's.
-inline std::uint64_t origin_of(const std::string& group, const std::string& member) {
-  std::uint64_t hash = 0;
-  for (const char byte : group + '/' + member) hash = Random(hash + static_cast<unsigned char>(byte))();
-  return hash;
-}
-
 // Gives a record of a timed type its event time. Returns a turn if the record is rejected.
-inline std::optional<Turn> Kit::time_record(const std::string& id, Delivery& delivery) const {
+SHOAL_DETAIL_KIT std::optional<Turn> Kit::time_record(const std::string& id, Delivery& delivery) const {
   if (time_ == TimeFrom::none) return std::nullopt;
   Turn refused;
   refused.entity_id = id;
@@ -45,7 +38,7 @@ inline std::optional<Turn> Kit::time_record(const std::string& id, Delivery& del
   return refused;
 }
 
-inline Turn Kit::deliver_from_upstream(const std::string& id, Delivery delivery) {
+SHOAL_DETAIL_KIT Turn Kit::deliver_from_upstream(const std::string& id, Delivery delivery) {
   delivery.is_timed = time_ != TimeFrom::none && delivery.event_time;
   if (!delivery.is_timed || *delivery.event_time >= watermark_) return deliver(id, delivery);
   Turn refused;
@@ -56,7 +49,7 @@ inline Turn Kit::deliver_from_upstream(const std::string& id, Delivery delivery)
 }
 
 // As in a host, input that has yet to run holds the watermark.
-inline Timestamp Kit::input_watermark() const {
+SHOAL_DETAIL_KIT Timestamp Kit::input_watermark() const {
   Timestamp least = watermark_;
   for (const auto& [id, attempts] : retries_) {
     for (const Attempt& attempt : attempts) least = std::min(least, attempt.hold);
@@ -72,7 +65,7 @@ inline Timestamp Kit::input_watermark() const {
 
 // Fires the alarms below the input watermark, except those of the entities in `failed`, which it extends.
 // Returns false if there were none.
-inline bool Kit::fire_alarms(std::set<std::string>& failed, const std::function<void(Turn)>& take) {
+SHOAL_DETAIL_KIT bool Kit::fire_alarms(std::set<std::string>& failed, const std::function<void(Turn)>& take) {
   const Timestamp limit = input_watermark();
   const auto can_run = [&](const auto& alarm) {
     return !failed.contains(alarm.second) && !retries_.contains(alarm.second);
@@ -87,7 +80,7 @@ inline bool Kit::fire_alarms(std::set<std::string>& failed, const std::function<
   }
 }
 
-inline Turn Kit::call_on_alarm(const std::string& id, Timestamp time) {
+SHOAL_DETAIL_KIT Turn Kit::call_on_alarm(const std::string& id, Timestamp time) {
   if (auto failed = activate(id, nullptr)) return *failed;
   TurnStart start = start_of(SHOAL_PHASE_ALARM, id);
   start.event_time = time;
@@ -100,7 +93,7 @@ inline Turn Kit::call_on_alarm(const std::string& id, Timestamp time) {
   return turn;
 }
 
-inline std::vector<Turn> Kit::advance_watermark(Timestamp watermark) {
+SHOAL_DETAIL_KIT std::vector<Turn> Kit::advance_watermark(Timestamp watermark) {
   constexpr std::size_t turns_max = 100'000;
   require(time_ != TimeFrom::none, "advance_watermark: the type is not timed; set the kit's option `time`");
   watermark_ = std::max(watermark_, watermark);

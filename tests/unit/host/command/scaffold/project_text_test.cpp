@@ -65,10 +65,11 @@ TEST(ProjectText, AFieldIsWideEnoughForAllValues) {
   EXPECT_THAT(field_of(R"({"a":1})", R"({"newB":1})"), HasSubstr(R"((FValue, a, (new_b, "newB")))"));
 }
 
-TEST(ProjectText, AFieldWithoutATypeIsOmitted) {
-  EXPECT_THAT(field_of("1", "{}"), AllOf(HasSubstr("different types"), HasSubstr("omitted fields: 1")));
-  EXPECT_THAT(field_of("null", "[]"), HasSubstr(R"("f" is omitted: it is always null or empty)"));
-  EXPECT_THAT(field_of("null", std::string(20, '[') + "1" + std::string(20, ']')), HasSubstr("too deeply"));
+TEST(ProjectText, AValueWithoutAFixedTypeIsKeptAsItIs) {
+  EXPECT_THAT(field_of("1", "{}"), HasSubstr("<shoal::Any> f;"));
+  EXPECT_THAT(field_of("null", "[]"), HasSubstr("<std::vector<shoal::Any>> f;"));
+  EXPECT_THAT(field_of("null", std::string(20, '[') + "1" + std::string(20, ']')),
+              HasSubstr("<std::vector<shoal::Any>>"));
 }
 
 TEST(ProjectText, ManyRareKeysMakeAMap) {
@@ -97,8 +98,8 @@ TEST(ProjectText, RecursiveAndExponentialSchemasAreBounded) {
                           level, level + 1);
   }
   EXPECT_THAT(generated({.values = {with_schema(1, "{}")}, .schemas = {schema + "}"}}),
-              AllOf(HasSubstr("std::vector<Record>"), HasSubstr(R"("next" is omitted)"),
-                    HasSubstr(R"("loop" is omitted)"), HasSubstr("too many nested objects")));
+              AllOf(HasSubstr("std::vector<Record>"), HasSubstr("<shoal::Any> next;"),
+                    HasSubstr("<shoal::Any> loop;"), Not(HasSubstr("omitted"))));
 }
 
 TEST(ProjectText, KeyFormatsAreRecognized) {
