@@ -28,7 +28,7 @@ if(NOT SHOAL_SANITIZER)
   target_link_libraries(shoal PRIVATE mimalloc)
   # A sanitizer replaces some of these functions itself.
   target_sources(shoal PRIVATE exit_calls.cpp)
-  foreach(function exit quick_exit _exit _Exit)
+  foreach(function exit quick_exit _exit _Exit __cxa_thread_atexit)
     target_link_options(shoal PRIVATE "LINKER:--export-dynamic-symbol=${function}")
   endforeach()
 endif()

@@ -486,6 +486,7 @@ void Host::make_features() {
                                       .use_strategy = use_strategy});
   parts_->health.add_warnings(std::bind_front(&control::Outputs::add_warnings, outputs_.get()));
   add_features(*parts_, {.application = *requests_,
+                         .loading = *loading_,
                          .watchdog = *watchdog_,
                          .journal = {logs_.get(), stores_.get()},
                          .crashes = *crashes_,

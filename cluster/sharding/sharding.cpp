@@ -121,6 +121,7 @@ void Sharding::measure(const Measures& measures, std::int64_t now_ms) {
 
 void Sharding::observe(const Waits& waits, std::int64_t now_ms) {
   if (stalls_.observe(waits, now_ms)) owes_report_ = true;
+  region_.observe_pools(waits.oldest_turns_ms, now_ms, config_.stall_timeout_ms() / 2);
   has_observed_ = true;
   clocks_.poll();
 }

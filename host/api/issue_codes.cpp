@@ -70,7 +70,8 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "future_records",
      .cause = "their time is over a minute ahead of the clock, so they run but do not advance the watermark",
      .next_step = "check the clocks of the producer and this host, and that the times are in milliseconds"},
-    {.code = "timestamps_in_seconds", .next_step = "let the producer write its timestamps in milliseconds"},
+    {.code = "timestamps_in_seconds",
+     .next_step = "let the producer write its timestamps and event times in milliseconds"},
     // Entities and modules.
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",
@@ -208,6 +209,21 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "release_failed",
      .next_step = "load a corrected version, or load this one with --allow failures if it is meant to fail "
                   "such input"},
+    {.code = "release_slow",
+     .next_step = "roll the release back, unless it is meant to do that much more work"},
+    {.code = "release_stuck",
+     .next_step = "roll the release back, or remove the cause and complete it with `shoal module share`"},
+    {.code = "restart_advised",
+     .next_step = "restart the hosts one at a time, before a load fails for lack of these resources"},
+    {.code = "host_excluded",
+     .cause = "its last five crashes were all on the same host",
+     .next_step =
+         "compare that host's processor, libraries and values with the others', and then resume the type"},
+    {.code = "state_outside_events",
+     .next_step = "change the state only in `apply`, or list that member in SHOAL_TRANSIENT: a crash loses "
+                  "other changes"},
+    {.code = "orphaned_rows",
+     .next_step = "delete them to free their memory, or load a version that declares the collection"},
     {.code = "libraries_differ",
      .next_step = "build the module as a bundle, or install the same library on all hosts and restart them"},
     {.code = "replica_incomplete",

@@ -93,8 +93,7 @@ void describe(Fields& fields, ModuleOverview::Member& member) {
   fields.add("name", member.name, "The member's name.");
   fields.add("sha256", member.sha256, "The hashes of the files that it has loaded.");
   fields.add("error", member.error, "Why it could not load a file.").null_if_empty();
-  fields.add("replaced_mapped", member.replaced_mapped,
-             "The replaced generations that stay mapped until it restarts.");
+  fields.add("replaced_mapped", member.replaced_mapped, "The replaced generations that are still mapped.");
 }
 
 void describe(Fields& fields, ModuleOverview& module) {

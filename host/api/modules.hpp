@@ -22,9 +22,9 @@ namespace shoal::management {
 // - reset: an entity that cannot switch versions restarts empty or, if durable, rejects messages.
 // - drop_type: the new version lacks an entity type, whose shards are therefore closed.
 // - failures: the new version is meant to fail more turns, so they neither run again nor cause a rollback.
-enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type, failures };
-inline constexpr std::array<std::string_view, 5> loss_names{"one-way", "dead-letters", "reset", "drop-type",
-                                                            "failures"};
+enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type, failures, stored_data };
+inline constexpr std::array<std::string_view, 6> loss_names{"one-way",   "dead-letters", "reset",
+                                                            "drop-type", "failures",     "stored-data"};
 
 void add_allowed(Fields& fields, std::vector<std::string>& allowed);
 void add_promotion(Fields& fields, Promotion& promotion);

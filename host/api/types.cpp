@@ -63,4 +63,16 @@ void describe(Fields& fields, ResumedType& resumed) {
   add_unanswered(fields, resumed.unanswered);
 }
 
+void describe(Fields& fields, DropRows& request) {
+  fields.name("RowDeletion", "Which rows of a type to delete.");
+  add_type(fields, request.type);
+  fields.add("collection", request.collection, "The name of the collection or operator.");
+}
+
+void describe(Fields& fields, DroppingRows& reply) {
+  fields.name("DroppingRows", "A type whose rows every member that replied is deleting.");
+  fields.add("type", reply.type, "The entity type.");
+  add_unanswered(fields, reply.unanswered);
+}
+
 }  // namespace shoal::management

@@ -1,6 +1,6 @@
 #pragma once
-// This file declares the HTTP endpoints for entity types. They list a type's messages, and resume a type
-// that has stopped taking input.
+// This file declares the HTTP endpoints for entity types. They list a type's messages, resume a type that has
+// stopped taking input, and delete its orphaned rows.
 
 #include <cstdint>
 #include <functional>
@@ -56,6 +56,20 @@ struct ResumedType {
 
 void describe(Fields& fields, ResumedType& resumed);
 
+struct DropRows {
+  std::string type;
+  std::string collection;
+};
+
+void describe(Fields& fields, DropRows& request);
+
+struct DroppingRows {
+  std::string type;
+  Unanswered unanswered{};
+};
+
+void describe(Fields& fields, DroppingRows& reply);
+
 // Describes the newest version of a type, even if only other members have its module. Fails with `not_found`
 // for an unknown type, and with `unavailable` until this host has fetched the description.
 using DescribeType = std::function<Result<TypeDescription>(const std::string& type)>;
@@ -93,6 +107,17 @@ inline constexpr Endpoint<ResumeType, ResumedType> resume_type{{
     .right = Right::operate,
     .served_by = ServedBy::all_members,
     .errors = {500, 503, 504},
+}};
+
+inline constexpr Endpoint<DropRows, DroppingRows> drop_rows{{
+    .method = Method::post,
+    .path = "/v1/types/{type}/drop-rows",
+    .id = "dropRows",
+    .summary = "Start to delete the rows of a collection that the type no longer declares, on all hosts",
+    .access = Access::change,
+    .right = Right::operate,
+    .served_by = ServedBy::all_members,
+    .errors = {422, 500, 503, 504},
 }};
 
 }  // namespace endpoints

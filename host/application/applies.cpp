@@ -52,6 +52,8 @@ Basis basis_of(const History& history, std::vector<deployment::Deployment> deplo
       RunningType& known = basis.types.try_emplace(name, type).first->second;
       if (known.shards == 0) known = type;
       known.entities_max = std::max(known.entities_max, type.entities_max);
+      known.has_parked = known.has_parked || type.has_parked;
+      known.is_suspended = known.is_suspended || type.is_suspended;
     }
     running.insert(one.status->running_modules.begin(), one.status->running_modules.end());
     basis.missing_modules.insert(one.status->failed_modules.begin(), one.status->failed_modules.end());
@@ -61,6 +63,18 @@ Basis basis_of(const History& history, std::vector<deployment::Deployment> deplo
 }
 
 void add_verdict(const Verdict& verdict, std::vector<ApplicationChange>& changes) {
+  for (const auto& new_type : verdict.new_types) {
+    auto change = std::ranges::find_if(changes, [&](const ApplicationChange& one) {
+      return one.kind == "type" && one.name == new_type.first;
+    });
+    if (change == changes.end()) {
+      const auto is_later = [](const ApplicationChange& one) {
+        return one.kind == "source" || one.kind == "sink";
+      };
+      change = changes.insert(std::ranges::find_if(changes, is_later), {"add", "type", new_type.first});
+    }
+    change->effect = new_type.second;
+  }
   for (ApplicationChange& change : changes) {
     const auto source = verdict.sources.find(change.name);
     if (change.kind == "source" && change.action == "add" && source != verdict.sources.end())

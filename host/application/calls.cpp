@@ -26,6 +26,9 @@ void fields(Codec& codec, RunningType& type) {
   codec.number("shards", type.shards);
   codec.text("partitioner", type.partitioner);
   codec.number("entities", type.entities_max);
+  if (!codec.since(2)) return;
+  codec.flag("has parked", type.has_parked);
+  codec.flag("is suspended", type.is_suspended);
 }
 
 void fields(Codec& codec, MemberStatus& status) {

@@ -24,6 +24,8 @@ struct RunningType {
   std::uint32_t shards = 0;
   std::string partitioner{};       // the resolved name, such as "murmur2"; empty if it is not settled
   std::uint64_t entities_max = 0;  // the largest number of its entities on one host, passivated ones included
+  bool has_parked = false;
+  bool is_suspended = false;  // after crashes
 };
 using RunningTypes = std::map<std::string, RunningType>;
 

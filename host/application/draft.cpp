@@ -21,10 +21,11 @@ using deployment::Target;
 using Kind = Document::Kind;
 using Step = Deployment::Step;
 
-deployment::Losses losses_in(const std::vector<std::string>& consents) {
+deployment::Losses losses_in(const std::vector<std::string>& consents, cluster::Version version) {
   deployment::Losses losses;
   for (std::size_t index = 0; index < management::loss_names.size(); ++index)
     losses.bits[index] = std::ranges::count(consents, management::loss_names.at(index)) > 0;
+  if (version < 2) losses.bits.reset(static_cast<std::size_t>(deployment::Loss::stored_data));
   return losses;
 }
 
@@ -73,7 +74,7 @@ class Targets {
     target.is_rollback = change_.is_rollback || (is_in_progress && target.file == current.old_file);
     target.share = target.is_rollback ? full_share : share_of(module.name).value_or(full_share);
     if (target.share != full_share) target.promotion = change_.promotion;
-    target.allowed = losses_in(change_.consents);
+    target.allowed = losses_in(change_.consents, next_.cluster_version);
     return target;
   }
 
@@ -93,7 +94,7 @@ class Targets {
     }
     if (!share || current.step == Step::steady || current.destination() != target.file) return target;
     Target next = target;
-    next.allowed.bits |= losses_in(change_.consents).bits;
+    next.allowed.bits |= losses_in(change_.consents, next_.cluster_version).bits;
     // A repeated request does not send the promotion back to its first step.
     const bool is_repeated = !change_.promotion.steps.empty() && change_.promotion == target.promotion;
     if (is_repeated && next == target) return target;

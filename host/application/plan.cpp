@@ -51,6 +51,10 @@ std::optional<std::string_view> key_suffix_of(const Document& document, const st
   return fitting_suffix(sources, type);
 }
 
+void add_effect(ApplicationChange& change, const std::string& effect) {
+  change.effect += (change.effect.empty() ? "" : "; ") + effect;
+}
+
 void require(ApplicationChange& change, const std::string& consent, const std::string& loss) {
   const auto found = std::ranges::find(change.consents, consent);
   if (found != change.consents.end()) {
@@ -201,7 +205,7 @@ class Planner {
                                 value_of(difference.from, "sha256") == value_of(difference.to, "sha256");
     for (const std::string& key : difference.keys) {
       if (effect_of(Kind::module, key) == Effect::generation && !(key == "path" && is_same_upload))
-        replace(difference.name());
+        replace(difference.name(), change);
     }
   }
 
@@ -219,7 +223,7 @@ class Planner {
     bool reopens = false;
     for (const std::string& key : difference.keys) {
       const Effect effect = effect_of(Kind::type, key);
-      if (effect == Effect::generation) replace(module_of(name));
+      if (effect == Effect::generation) replace(module_of(name), change);
       reopens = reopens || (effect == Effect::reopen && !is_in_effect(difference, key));
     }
     if (reopens) reopen(name, change);
@@ -256,6 +260,19 @@ class Planner {
     }
   }
 
+  void plan_source_ids(const Difference& difference, ApplicationChange& change) const {
+    const std::string type = type_of(difference.to);
+    if (difference.is_added || difference.is_removed || type != type_of(difference.from) ||
+        find_running(type) == nullptr || !is_durable(table_of(from_, type)))
+      return;
+    if (std::ranges::count(difference.keys, "key_format") + std::ranges::count(difference.keys, "id") == 0)
+      return;
+    require(change, "stored-data",
+            fmt::format(
+                "The records of source {} may get other entity ids, and then miss their entities' states.",
+                difference.name()));
+  }
+
   // Whether the key only spells out, or stops spelling out, what the type already runs with.
   bool is_in_effect(const Difference& difference, const std::string& key) const {
     const RunningType* running = find_running(difference.name());
@@ -276,6 +293,7 @@ class Planner {
 
   void plan_source(const Difference& difference, ApplicationChange& change) {
     plan_source_time(difference, change);
+    plan_source_ids(difference, change);
     // An open shard's watermark would not wait for the partitions of a new source.
     const bool has_time = difference.to.keys.contains("time");
     if (difference.is_added && !has_time && !adopts_keys(type_of(difference.to))) return;
@@ -286,21 +304,36 @@ class Planner {
     }
   }
 
-  void replace(const std::string& module) {
-    if (from_.find(Kind::module, module) != nullptr && to_.find(Kind::module, module) != nullptr)
-      plan_.replaced_modules.insert(module);
+  // Crashes count against a module's file and settings.
+  void replace(const std::string& module, ApplicationChange& change) {
+    if (from_.find(Kind::module, module) == nullptr || to_.find(Kind::module, module) == nullptr ||
+        !plan_.replaced_modules.insert(module).second)
+      return;
+    for (const auto& [name, type] : running_) {
+      if (type.module != module) continue;
+      if (type.is_suspended) add_effect(change, "ends the suspension of type " + name);
+      if (type.has_parked)
+        add_effect(change, "unparks any entities of type " + name + " that crashes have parked");
+    }
   }
 
   void reopen(const std::string& type, ApplicationChange& change) {
     plan_.reopened_types.insert(type);
     const RunningType* running = find_running(type);
-    if (running == nullptr) return;
+    // A type that the application has not named may be loaded without being open.
+    const bool is_named = from_.find(Kind::type, type) != nullptr || has_source(from_, type);
+    if (running == nullptr || (running->shards == 0 && !is_named)) return;
     const std::uint64_t pause_ms = handover_ms + running->entities_max / entities_per_ms;
     const std::uint64_t seconds = (pause_ms + 500) / 1'000;
     change.pause_ms = std::max(change.pause_ms, pause_ms);
-    change.effect += fmt::format("{}reopens {} shard{}{}, about {} s", change.effect.empty() ? "" : "; ",
-                                 running->shards, running->shards == 1 ? "" : "s",
-                                 change.kind == "type" ? "" : " of type " + type, seconds);
+    add_effect(change, fmt::format("reopens {} shard{}{}, about {} s", running->shards,
+                                   running->shards == 1 ? "" : "s",
+                                   change.kind == "type" ? "" : " of type " + type, seconds));
+    if (running->has_parked)
+      add_effect(
+          change,
+          fmt::format("unparks any entities that an operator has parked, unless types.{}.parked lists them",
+                      type));
     if (!is_durable(table_of(from_, type)))
       require(change, "reset",
               fmt::format("The entities of type {} are not durable, and lose their state.", type));

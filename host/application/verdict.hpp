@@ -32,6 +32,8 @@ struct Verdict {
   // For each new source, by name: what it would read, such as "8 partitions, from earliest". Only the member
   // that checks the topics sets this.
   std::map<std::string, std::string> sources{};
+  // For each type that does not run yet, by name: its durability, shards and partitioner, as a phrase.
+  std::map<std::string, std::string> new_types{};
 };
 
 // Keeps the first `problems_max` problems, and truncates each explanation to `explanation_bytes_max`.

@@ -53,6 +53,7 @@ struct DevModule {
   fs::path directory = ".";
   std::optional<fs::path> config;  // default: host.toml in the directory, if it exists
   bool reset = false;
+  bool shows_host_log = false;
 };
 
 class EditLoop {
@@ -66,7 +67,7 @@ class EditLoop {
         source_(std::move(source)),
         config_(std::move(config)),
         client_(std::move(client)),
-        processes_(std::move(watcher)) {
+        processes_(std::move(watcher), request.shows_host_log) {
     client_.port = config_.node.management_port;
     client_.timeout = apply_timeout;
   }
@@ -454,6 +455,8 @@ void add_dev_module(const Command& dev) {
   command.option("--config", request.config, read_path, "The host's configuration (default: DIR/host.toml)")
       .form("FILE");
   command.flag("--reset", request.reset, "Start entities empty if the new code cannot load their state");
+  command.flag("--host-log", request.shows_host_log,
+               "Show the host's whole log, not only its warnings and errors");
   command.footer(
       "Builds without optimization in DIR/build/dev, where the host also stores its data. Exits on SIGINT\n"
       "or SIGTERM. When the configuration is saved, its application is applied with all consents; the "

@@ -6,6 +6,8 @@
 #include <array>
 #include <cstddef>
 #include <iostream>
+#include <sstream>
+#include <string_view>
 
 #include "host/command/output/report.hpp"
 
@@ -31,6 +33,16 @@ std::string DevProcesses::read_output(Child& child) {
   return text;
 }
 
+// The host's log level cannot hide the audit log, so the lines are filtered here.
+void DevProcesses::show_host_output() {
+  constexpr std::size_t level_column = std::string_view("2027-01-01T00:00:00.000Z").size();
+  std::istringstream lines(read_output(*host_));
+  for (std::string line; std::getline(lines, line);) {
+    if (shows_host_log_ || line.find(" info ") != level_column)
+      std::cerr << line << (lines.eof() ? "" : "\n");
+  }
+}
+
 bool DevProcesses::pause(std::chrono::milliseconds time) {
   std::vector<pollfd> sources{{signals_.descriptor(), POLLIN, 0}, {watcher_.descriptor(), POLLIN, 0}};
   for (const Child* child : {host_.get(), tool_.get()}) {
@@ -44,7 +56,7 @@ bool DevProcesses::pause(std::chrono::milliseconds time) {
   ::poll(sources.data(), sources.size(), static_cast<int>(time.count()));
   if (signals_.take()) is_stopping_ = true;
   if (watcher_.take_saves()) has_saves_ = true;
-  if (host_) std::cerr << read_output(*host_);
+  if (host_) show_host_output();
   if (tool_) tool_output_.append(read_output(*tool_), 0, tool_output_bytes_max - tool_output_.size());
   return !is_stopping_;
 }
@@ -69,7 +81,8 @@ bool DevProcesses::run_tool(std::vector<std::string> arguments) {
   const bool has_succeeded = tool_->process->has_succeeded();
   // A build tool passes SIGTERM on to its compilers, which SIGKILL would leave running.
   if (!has_succeeded) await_end(*tool_);
-  if (!has_succeeded && !is_stopping_) std::cerr << tool_output_;
+  const bool has_warnings = tool_output_.find(" warning: ") != std::string::npos;
+  if ((!has_succeeded || has_warnings) && !is_stopping_) std::cerr << tool_output_;
   tool_.reset();
   return has_succeeded;
 }
@@ -84,7 +97,7 @@ Result<void> DevProcesses::start_host(std::vector<std::string> arguments) {
 std::optional<std::string> DevProcesses::take_host_ending() {
   std::optional<std::string> ending = host_ ? host_->process->ending() : std::nullopt;
   if (!ending) return std::nullopt;
-  std::cerr << read_output(*host_);
+  show_host_output();
   host_.reset();
   return ending;
 }

@@ -18,7 +18,9 @@ namespace shoal::command {
 
 class DevProcesses {
  public:
-  explicit DevProcesses(SourceWatcher watcher) : watcher_(std::move(watcher)) {}
+  // Unless `shows_host_log`, the host's "info" lines are dropped.
+  DevProcesses(SourceWatcher watcher, bool shows_host_log)
+      : watcher_(std::move(watcher)), shows_host_log_(shows_host_log) {}
   ~DevProcesses();
   DevProcesses(const DevProcesses&) = delete;
   DevProcesses& operator=(const DevProcesses&) = delete;
@@ -32,8 +34,8 @@ class DevProcesses {
   void clear_saves() { has_saves_ = false; }
   SourceWatcher& watcher() { return watcher_; }
 
-  // Runs env(1) with these arguments. On failure, prints the first MiB of the tool's output to stderr and
-  // returns false.
+  // Runs env(1) with these arguments. Returns false on failure. Prints the first MiB of the tool's output to
+  // stderr if it fails, or if a compiler has warned.
   bool run_tool(std::vector<std::string> arguments);
 
   // Starts this program with `arguments`.
@@ -53,10 +55,12 @@ class DevProcesses {
   };
 
   static std::string read_output(Child& child);
+  void show_host_output();
   void await_end(const Child& child);
 
   process::StopSignals signals_;
   SourceWatcher watcher_;
+  const bool shows_host_log_;
   std::unique_ptr<Child> host_;
   std::unique_ptr<Child> tool_;
   std::string tool_output_;

@@ -58,10 +58,8 @@ std::vector<std::string> ModuleProject::configure_command() const {
                                    "-DSHOAL_DEV_MODULE=ON"};
   std::error_code ignored;
   if (std::filesystem::exists(build_directory_ / "CMakeCache.txt", ignored)) return command;
-  // These defaults are set only on the first run, so that the user can change them. Line tables (-g1) are
-  // enough for a stack trace.
-  command.insert(command.end(), {"-G", has_ninja() ? "Ninja" : "Unix Makefiles", "-DCMAKE_BUILD_TYPE=Debug",
-                                 "-DCMAKE_CXX_FLAGS_DEBUG=-g1"});
+  // These defaults are set only on the first run, so that the user can change them.
+  command.insert(command.end(), {"-G", has_ninja() ? "Ninja" : "Unix Makefiles", "-DCMAKE_BUILD_TYPE=Debug"});
   const std::vector<std::string> settings = settings_of_cache(directory_ / "build" / "CMakeCache.txt");
   command.insert(command.end(), settings.begin(), settings.end());
   return command;

@@ -726,7 +726,8 @@ constexpr std::array all_keys = {
         .max = 65'536,
         .unit = "shards",
         .store = to_type<&EntityType::shards>,
-        .doc = "The number of shards. It cannot change for a durable type."},
+        .doc = "The number of shards, which a durable type cannot change. Without a source it is 64, or 8 if "
+               "replicated."},
     Key{.section = "types",
         .name = "workers",
         .kind = Kind::integer,

@@ -9,6 +9,7 @@ shoal_library(shoal_deployment_core
     library_watch.cpp
     overview.cpp
     report.cpp
+    stored_shapes.cpp
     solo_peers.cpp
     transitions.cpp
     trial.cpp

@@ -16,6 +16,7 @@ constexpr std::int64_t gather_interval_max_ms = 1'000;
 constexpr std::int64_t gather_interval_divisor = 10;
 constexpr std::int64_t propose_retry_ms = 200;
 constexpr std::int64_t save_retry_ms = 1'000;
+constexpr std::int64_t late_step_ms = 3'000;  // a step that waits this long beyond its hold time is reported
 // How long a failed trial is reported once only one file runs.
 constexpr std::int64_t failed_trial_warning_ms = 3'600'000;
 
@@ -225,6 +226,7 @@ void Deployer::coordinate(Module& module) {
     if (module.is_calling || !is_committed(module.deployment.module)) return;
     Answers answers = decode_answers(reports);
     if (!drop_starting_members(answers)) return;
+    module.obstacle = module.deployment.is_canary() ? promotion_obstacle(module.deployment, answers) : "";
     const Target* wanted = target(module.deployment.module);
     Next next = after_target(module.deployment, wanted, answers, age);
     if (has_taken_up(module.deployment, wanted))
@@ -313,6 +315,20 @@ std::vector<Error> Deployer::health_issues() const {
   return issues;
 }
 
+std::string Deployer::why_stuck(const Module& module) const {
+  const Deployment& current = module.deployment;
+  const Progress& progress = module.report.progress;
+  if (current.new_file && !progress.stuck.empty()) {
+    const auto& first = progress.stuck.front();
+    return fmt::format("{} entities or shards on this host cannot switch, for example of type {}: {}",
+                       progress.stuck_count, first.type, first.reason);
+  }
+  const bool is_overdue = now_.steady_ms - module.changed_ms >= current.promotion.hold_ms + late_step_ms;
+  if (!is_overdue || !current.next_share() || module.obstacle.empty() || !options_.peers->is_coordinator())
+    return "";
+  return fmt::format("the step to {} % waits: {}", *current.next_share(), module.obstacle);
+}
+
 std::vector<management::HealthIssue> Deployer::trial_warnings() const {
   std::vector<management::HealthIssue> warnings;
   for (const auto& [id, module] : modules_) {
@@ -324,9 +340,22 @@ std::vector<management::HealthIssue> Deployer::trial_warnings() const {
                           .cause = current.note,
                           .command = "shoal module show " + id});
     }
-    if (!is_on_trial(current)) continue;
+    if (std::string cause = why_stuck(module); !cause.empty()) {
+      warnings.push_back({.code = "release_stuck",
+                          .message = fmt::format("the replacement of module {} makes no progress", id),
+                          .cause = std::move(cause),
+                          .command = "shoal module show " + id});
+    }
+    if (!is_on_trial(current) && !current.is_canary()) continue;
     const Comparison comparison = comparison_of(current, {{{}, module.report}});
-    if (comparison.regressions == 0) continue;
+    if (const std::string slowness = comparison.slowness(); !slowness.empty()) {
+      warnings.push_back(
+          {.code = "release_slow",
+           .message = fmt::format("the new version of module {} is much slower than the old one", id),
+           .cause = fmt::format("on this host, {} {}", current.destination()->text(), slowness),
+           .command = "shoal module show " + id});
+    }
+    if (!is_on_trial(current) || comparison.regressions == 0) continue;
     warnings.push_back(
         {.code = "release_suspect",
          .message = fmt::format("the new version of module {} fails input that the old one handles", id),

@@ -105,6 +105,7 @@ class Deployer {
     Report report{};
     Entry entry{};             // the module's entry in the replicated table
     std::string unreadable{};  // why that entry cannot be decoded
+    std::string obstacle{};    // of its promotion, as of the last reports that this host has gathered
     std::string unsaved{};     // why saving the deployment failed
     std::string logged_issue{};
     std::optional<Crash> crash{};  // the module does not run until the crash has been handled
@@ -121,6 +122,7 @@ class Deployer {
 
   Module& module_of(const std::string& id);
   void accept(Module& module, Deployment deployment) const;
+  std::string why_stuck(const Module& module) const;
   void remedy_crash(Module& module);
   void follow();
   void save(Module& module) const;

@@ -25,6 +25,7 @@ struct Signature {
     std::map<std::string, std::uint32_t> codecs{};  // keyed by message name
     // The handlers, such as "on_timer", for which an earlier turn may have left something pending.
     std::set<std::string> handlers{};
+    bool has_rows = false;
   };
 
   bool is_of_entities() const { return !has_strategies && formats.empty(); }
@@ -32,6 +33,7 @@ struct Signature {
   std::map<std::string, Type> types;
   bool has_strategies = false;
   std::set<std::string> formats{};
+  std::string stored_shapes{};  // see StoredShapes; empty if the generation declares none
 };
 
 // Each string describes the first entity type with that problem, and is empty if no type has the problem.
@@ -53,6 +55,8 @@ struct Differences {
   std::string dropped_handler;
   std::vector<MessageName> dropped_messages;
   std::vector<MessageName> added_messages;
+  // The new generation would miss or misread stored data. It covers all types, and is not in reports.
+  std::string misread_data{};
 };
 
 Differences compare(const Signature& old_one, const Signature& new_one);

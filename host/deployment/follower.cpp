@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "cluster/version.hpp"
+
 namespace shoal::deployment {
 
 namespace {
@@ -19,6 +21,7 @@ Plan Follower::wanted_plan() const {
   Plan plan{deployment_.module, deployment_.number};
   if (!is_following_) return plan;
   plan.old_file = deployment_.old_file;
+  plan.former_file = deployment_.former_file;
   plan.removed_messages = deployment_.removed_messages;
   if (!deployment_.new_file) return plan;
   if (deployment_.cause == Deployment::Cause::refused && plan_.new_file != deployment_.new_file) return plan;
@@ -155,7 +158,12 @@ void Follower::check_new_file(const Plan& wanted) {
   if (plan_.number == wanted.number && plan_.new_file == wanted.new_file) return;
   const Differences differences =
       compare(runtime_.signature_of(*wanted.old_file), runtime_.signature_of(*wanted.new_file));
-  const Result<void> checked = check_losses(differences, wanted.share, deployment_.allowed);
+  // Cluster version 1 cannot store the consent `stored-data`, so only the check of a revision enforces it
+  // there.
+  Losses allowed = deployment_.allowed;
+  if (deployment_.cause == Deployment::Cause::rollback || cluster::active_version() < 2)
+    allowed.add(Loss::stored_data);
+  const Result<void> checked = check_losses(differences, wanted.share, allowed);
   if (!checked) set_back({*wanted.new_file, checked.error(), never_ms});
 }
 

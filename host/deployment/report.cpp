@@ -79,6 +79,13 @@ void fields(Codec& codec, Report& report) {
   fields(codec, report.progress);
   codec.require(report.files.size() == report.progress.generations.size(), "files",
                 "do not fit the generations");
+  if (!codec.since(2)) return;
+  Evidence& evidence = report.progress.evidence;
+  for (base::TurnTimes* times : {&evidence.times, &evidence.old_times, &evidence.former_times}) {
+    codec.number("timed turns", times->count);
+    codec.number("turn times", times->log_sum);
+  }
+  codec.note("growing lag", report.progress.growing_lag);
 }
 
 }  // namespace

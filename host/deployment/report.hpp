@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/base/turn_times.hpp"
 #include "host/deployment/differences.hpp"
 
 namespace shoal::deployment {
@@ -41,6 +42,9 @@ struct Evidence {
   std::uint64_t old_failures = 0;
   // The latest regression, or else unverified failure: type, entity, message and error. At most 512 bytes.
   std::string example{};
+  base::TurnTimes times{};         // of the generation on trial
+  base::TurnTimes old_times{};     // of the old generation during that time
+  base::TurnTimes former_times{};  // of the old generation since it was loaded
 };
 
 struct Progress {
@@ -65,6 +69,8 @@ struct Progress {
   std::uint64_t replaced_mapped = 0;  // the generations that no longer run, but are still mapped
   // The build of each library that the newest generation shares with the rest of its process.
   std::map<std::string, std::string> libraries{};
+  // A partition of the module's types that is late and falling further behind, as TOPIC/NUMBER, if any.
+  std::string growing_lag{};
 };
 
 // A file of the deployment that a member can't run.

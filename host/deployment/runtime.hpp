@@ -38,6 +38,7 @@ struct Plan {
   // The file on which input runs again after it has failed on trial. During a replacement it is the other one
   // of the two, and afterwards the replaced one.
   std::optional<File> fallback_file{};
+  std::optional<File> former_file{};  // the file that a rollback would load
 };
 
 class Runtime {

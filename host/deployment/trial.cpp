@@ -10,6 +10,9 @@ namespace {
 
 constexpr std::uint64_t suspect_turns_min = 3;
 constexpr double margin_max = 0.01;
+constexpr double slowdown_max = 3;
+// A canary's code and entities are rarely in the processor's caches, which alone can cost this much.
+constexpr double slowdown_margin_ns = 50'000;
 
 // The two files serve different entities, or at different times, so their rates differ even for equal code.
 // The new file may fail twice as often, as long as it succeeds at least half as often.
@@ -55,6 +58,14 @@ std::string Comparison::text() const {
                      example.empty() ? "" : ", for example: ", example);
 }
 
+std::string Comparison::slowness() const {
+  if (times.count < promotion_turns_min || old_times.count < promotion_turns_min ||
+      times.mean_ns() <= slowdown_max * old_times.mean_ns() + slowdown_margin_ns)
+    return "";
+  return fmt::format("takes {:.3f} ms per turn, against {:.3f} ms of the old version", times.mean_ns() / 1e6,
+                     old_times.mean_ns() / 1e6);
+}
+
 bool is_judged(const Deployment& current, std::int64_t unix_ms, std::int64_t trial_ms) {
   if (current.cause == Deployment::Cause::rollback || current.failed_ms != 0 ||
       current.allowed.has(Loss::failures))
@@ -67,6 +78,7 @@ bool is_judged(const Deployment& current, std::int64_t unix_ms, std::int64_t tri
 Comparison comparison_of(const Deployment& current, const Answers& answers) {
   Comparison sum{.old_rate = current.baseline};
   FailureRate concurrent;
+  base::TurnTimes former_times;
   for (const auto& [member, report] : answers) {
     if (!report || report->number != current.number || report->is_loading) continue;
     const Evidence& evidence = report->progress.evidence;
@@ -74,8 +86,12 @@ Comparison comparison_of(const Deployment& current, const Answers& answers) {
     sum.turns += evidence.turns;
     sum.regressions += evidence.regressions;
     sum.unverified += evidence.unverified;
+    sum.times.add(evidence.times);
+    sum.old_times.add(evidence.old_times);
+    former_times.add(evidence.former_times);
     concurrent = {concurrent.failures + evidence.old_failures, concurrent.turns + evidence.old_turns};
   }
+  if (sum.old_times.count < promotion_turns_min) sum.old_times = former_times;
   // During a load, the stored suspicion is still that of the running file.
   if (current.step != Deployment::Step::loading) {
     sum.regressions = std::max(sum.regressions, current.suspicion.failures);
@@ -107,9 +123,14 @@ std::string promotion_obstacle(const Deployment& current, const Answers& answers
     if (const auto* canary = answer.report->generation_of(current.new_file))
       successes += canary->turns - std::min(canary->failed_turns, canary->turns);
   }
-  const bool is_sound = comparison_of(current, answers).finding() == Comparison::Finding::sound;
-  if (!is_sound && !current.allowed.has(Loss::failures))
+  const Comparison comparison = comparison_of(current, answers);
+  if (comparison.finding() != Comparison::Finding::sound && !current.allowed.has(Loss::failures))
     return "the canary fails more turns than the old version";
+  if (const std::string slowness = comparison.slowness(); !slowness.empty()) return "the canary " + slowness;
+  for (const Answer& answer : answers) {
+    if (answer.report && !answer.report->progress.growing_lag.empty())
+      return fmt::format("the lag of {} is growing", answer.report->progress.growing_lag);
+  }
   if (successes >= promotion_turns_min) return "";
   return fmt::format("the canary has too little traffic, with {} of the {} successful turns that it needs",
                      successes, promotion_turns_min);

@@ -1,6 +1,7 @@
 #pragma once
 // A module's new file is on trial while it replaces the old file, and for some time afterwards. These
-// functions compare the failed turns of the two files. README.md explains the rule. They do no I/O.
+// functions compare the failed turns and the speed of the two files. README.md explains the rule. They do no
+// I/O.
 
 #include <cstdint>
 #include <string>
@@ -25,12 +26,16 @@ struct Comparison {
   Finding finding() const;
   // Returns both rates and the example, as a predicate: "failed 10 of 80 turns (12.5 %), against ...".
   std::string text() const;
+  // Returns "takes 40 ms per turn, against ...", or an empty string unless the new file is much slower.
+  std::string slowness() const;
 
   std::uint64_t turns = 0;  // this and the next two are as in Evidence
   std::uint64_t regressions = 0;
   std::uint64_t unverified = 0;
   FailureRate old_rate{};
   std::string example{};
+  base::TurnTimes times{};
+  base::TurnTimes old_times{};
 };
 
 // Whether the deployment has a file on trial whose failures count against it. `trial_ms` is the duration of

@@ -26,6 +26,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     entities/entity_activity.cpp
     entities/entity_checkpoint.cpp
     entities/entity_edits.cpp
+    entities/entity_audit.cpp
     entities/entity_life.cpp
     entities/entity_reloads.cpp
     entities/entity_snapshots.cpp

@@ -10,6 +10,7 @@
 #include "host/engine/outputs/lane_checkpoints.hpp"
 #include "host/engine/shards/shard_waits.hpp"
 #include "host/engine/turns/crash_report.hpp"
+#include "host/modules/thread_exits.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -53,6 +54,7 @@ void Lane::use_store(std::unique_ptr<journal::LaneStore> store, std::size_t unwr
 void Lane::start() {
   thread_ = std::thread([this] {
     const CrashWitness witness(ctx_.shared_state.turn_watch);
+    const modules::ThreadExits exits;
     while (run_once()) continue;
   });
   pthread_setname_np(thread_.native_handle(), ("lane-" + std::to_string(ctx_.options.index.value)).c_str());

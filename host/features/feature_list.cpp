@@ -25,7 +25,10 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_cluster_admin(host);
   add_crashes(host, early.crashes);
   add_rejections(host);
-  add_event_time(host, add_lag(host));
+  const control::LagMonitor& lag = add_lag(host);
+  host.features.on_poll(
+      [&lag, &loading = early.loading](auto) { loading.set_growing_lags(lag.growing_lags()); });
+  add_event_time(host, lag);
   add_memory(host, early.shedder);
   add_replicas(host, early.replicas);
   add_connections(host, early.ports, early.credentials);
@@ -45,6 +48,7 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_entity_watch(host);
   add_edits(host, std::bind_front(&control::EntityCalls::describe_type, &calls));
   add_resume(host, early.crashes.board());
+  add_orphaned_rows(host);
   add_blockages(host, letters);
 }
 

@@ -13,6 +13,7 @@ namespace shoal::host {
 // The objects of the features that the host creates itself, because its lanes or its startup need them.
 struct EarlyParts {
   control::ApplicationRequests& application;
+  control::ModuleLoading& loading;
   const lanes::TurnWatchdog& watchdog;
   control::JournalParts journal;
   control::CrashMonitor& crashes;

@@ -8,6 +8,7 @@
 #include "host/features/event_time/lane/watermark_run.hpp"
 #include "host/features/expiry/lane/expiry_run.hpp"
 #include "host/features/inspection/lane/scan_run.hpp"
+#include "host/features/repair/lane/row_drops.hpp"
 #include "host/features/repair/lane/skip_run.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 #include "host/features/replicas/lane/replica_homes.hpp"
@@ -28,6 +29,7 @@ std::unique_ptr<Lane> make_lane(LaneOptions options) {
   lane->add_part<ReplicaRun>({Round::after_records, Tick::gauges}, ctx, outflow, sources, messages);
   lane->add_part<RolloutRun>({Round::after_records, Tick::after_writes}, ctx, outflow, blocking, read_aheads);
   lane->add_part<ScanRun>({.round = Round::after_turns}, ctx, outflow);
+  lane->add_part<RowDrops>({.round = Round::after_records}, ctx, outflow);
   lane->add_part<SkipRun>({.tick = Tick::gauges}, ctx, outflow, sources, messages.replies());
   lane->add_part<SourceCommands>({}, ctx, outflow, sources);
   lane->add_part<LaneGauges>({.tick = Tick::gauges}, ctx, outflow, sources, durable);

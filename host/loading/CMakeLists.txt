@@ -1,5 +1,6 @@
 shoal_library(shoal_loading PRECOMPILED lanes
   SOURCES
+    ended_generations.cpp
     module_files.cpp
     module_fit.cpp
     module_loading.cpp

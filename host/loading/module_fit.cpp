@@ -7,6 +7,7 @@ namespace shoal::control {
 
 deployment::Signature signature_of(const modules::Registry::Begun& begun) {
   deployment::Signature signature{{}, !begun.strategies.empty()};
+  signature.stored_shapes = begun.generation->stored_shapes();
   for (const auto& format : begun.formats) signature.formats.insert(format->name);
   for (const auto& type : begun.types) {
     const modules::Behaviour& behaviour = type->behaviour;
@@ -14,6 +15,7 @@ deployment::Signature signature_of(const modules::Registry::Begun& begun) {
     shown = {behaviour.may_block(), behaviour.keeps_state(), behaviour.state_version(),
              behaviour.state_version_min()};
     for (const modules::MessageType& message : type->messages()) shown.codecs[message.name] = message.codec;
+    shown.has_rows = behaviour.has_rows();
     if (behaviour.takes_replies()) shown.handlers.emplace("on_reply");
     if (behaviour.takes_timers()) shown.handlers.emplace("on_timer");
     if (behaviour.takes_receive_timeouts()) shown.handlers.emplace("on_receive_timeout");
@@ -23,13 +25,8 @@ deployment::Signature signature_of(const modules::Registry::Begun& begun) {
   return signature;
 }
 
-Result<void> check_settings_fit(const config::Config& config, const modules::Registry::Begun& begun) {
-  for (const auto& type : begun.types) SHOAL_TRYV(type_policy(config, *type));
-  return success();
-}
-
 Result<void> check_fit(const config::Config& config, const modules::Registry::Begun& begun) {
-  SHOAL_TRYV(check_settings_fit(config, begun));
+  SHOAL_TRYV(check_settings(config, begun.types));
   for (const config::Source& source : config.sources) {
     for (const auto& type : begun.types) {
       if (type->name == source.type) SHOAL_TRYV(sources::source_message(source, *type));

@@ -9,9 +9,8 @@ namespace shoal::control {
 
 deployment::Signature signature_of(const modules::Registry::Begun& begun);
 
-// Fails with bad_config unless the generation's types can have their settings.
-Result<void> check_settings_fit(const config::Config& config, const modules::Registry::Begun& begun);
-// Also requires that the generation has the messages and the offset storage that the sources need of it.
+// Fails with bad_config unless the generation's types can have their settings, and it has the messages and
+// the offset storage that the sources need of it.
 Result<void> check_fit(const config::Config& config, const modules::Registry::Begun& begun);
 
 }  // namespace shoal::control

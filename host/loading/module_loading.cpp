@@ -18,6 +18,7 @@ using application::HostPhase;
 using management::Severity;
 
 constexpr std::chrono::minutes cleanup_interval{1};
+constexpr std::chrono::seconds census_interval{2};
 // A revision that takes longer to converge is reported.
 constexpr std::chrono::minutes convergence_warning{1};
 
@@ -49,7 +50,7 @@ ModuleLoading::ModuleLoading(Options options)
       runtime_({options_.registry, options_.types.sources, &types_, &thread_, &files_, &writers_,
                 std::bind_front(&ModuleLoading::source_of, this),
                 std::bind_front(&ModuleLoading::is_wanted, this), options_.on_strategies,
-                node_.module_load_timeout_ms}),
+                node_.module_load_timeout_ms, options_.types.lanes}),
       deployer_({node_.name, node_.module_trial_ms, &runtime_, &peers_, options_.store, log_info, log_warning,
                  node_.module_load_timeout_ms}),
       controller_({node_.name,
@@ -169,6 +170,8 @@ application::RunningTypes ModuleLoading::running_types() const {
       if (open->placement->is_settled())
         type.partitioner = detail::ShardFunction::parse(open->partitioner).partitioner;
       type.entities_max = entities_to_recover(*open);
+      type.has_parked = open->sum(&lanes::TypeCounters::parked) > 0;
+      type.is_suspended = options_.types.lanes->suspension_of(*open) != lanes::Suspension::none;
     }
   }
   return types;
@@ -199,6 +202,11 @@ void ModuleLoading::poll(Clock::time_point now) {
   if (wanted_ && writers_revision_ != controller_.keeper().newest().number) follow_wanted(FormerSinks::keep);
   if (writers_.poll(now, config_.get()->sinks)) follow_wanted(FormerSinks::keep);
   if (has_former_sinks_ && !types_.runs_former_types()) follow_wanted(FormerSinks::drop);
+  if (now >= census_due_ && thread_.job_count() == 0) {
+    census_due_ = now + census_interval;
+    restart_cause_ = why_restart(modules::footprint_of_unused(files_.directory(), runtime_.mapped_copies()),
+                                 memory_limit_bytes_);
+  }
   publish(now);
   if (now < cleanup_due_ || thread_.job_count() > 0) return;
   if (const auto needed = controller_.needed_copies()) {
@@ -222,6 +230,8 @@ void ModuleLoading::add_issues(Published& published, Clock::time_point now) {
     }
   }
   runtime_.add_issues(published.issues);
+  if (!restart_cause_.empty())
+    published.warnings.push_back({.code = "restart_advised", .cause = restart_cause_});
   // A host whose types are running stays ready, because a revision reaches all hosts at the same time.
   if (options_.types.lanes->awaits_sinks()) {
     published.issues.add(Severity::starting, {.code = "sink_not_open", .cause = writers_.waits_for()});

@@ -28,6 +28,7 @@
 #include "host/deployment/library_watch.hpp"
 #include "host/deployment/solo_peers.hpp"
 #include "host/loading/revision_check.hpp"
+#include "host/process/memory_limit.hpp"
 
 namespace shoal::control {
 
@@ -66,6 +67,12 @@ class ModuleLoading final : public deployment::PeerService, private application:
   void reload(application::HostFile::Done done);
   application::Controller& controller() { return controller_; }
   const application::Controller& controller() const { return controller_; }
+  // See Registry::find_type. [any-thread]
+  auto find_type(std::string_view name) const { return options_.registry->find_type(name); }
+  // See ModuleRuntime::set_growing_lags.
+  void set_growing_lags(std::map<std::string, std::string> partitions) {
+    runtime_.set_growing_lags(std::move(partitions));
+  }
   ModuleFiles& files() { return files_; }
   // See Deployer::roll_back_after.
   deployment::Deployer::Rollback roll_back_after(const deployment::Crash& crash, const std::string& member) {
@@ -147,6 +154,9 @@ class ModuleLoading final : public deployment::PeerService, private application:
   std::set<std::string> logged_failures_;
   std::uint64_t writers_revision_ = 0;  // the newest one that `writers_` knows
   std::optional<Clock::time_point> converging_since_;
+  const std::uint64_t memory_limit_bytes_ = memory_limit(node_);
+  std::string restart_cause_;  // see why_restart
+  Clock::time_point census_due_;
   Clock::time_point cleanup_due_{};
 
   mutable std::mutex mutex_;  // guards the next two members

@@ -62,10 +62,16 @@ bool ModuleRuntime::lacks_copy(const std::string& module, const deployment::File
 
 // [the module thread]
 Result<Begun> ModuleRuntime::begin(const std::string& module, const Source& source,
-                                   const std::optional<Trial>& trial, const std::string& tried) const {
+                                   const std::optional<Trial>& trial, const std::string& tried,
+                                   const std::optional<EndedGenerations::Ended>& reserve) const {
   SHOAL_TRY(file, options_.files->read(source.place));
   if (trial && tried != file.sha256) SHOAL_TRYV(options_.files->run_trial(*trial, file));
-  SHOAL_TRY(begun, options_.registry->begin_beside(file, source.of_module, *source.config));
+  const modules::Mapping* mapping = reserve && reserve->sha256 == file.sha256 ? &reserve->mapping : nullptr;
+  SHOAL_TRY(begun, options_.registry->begin_beside(file, source.of_module, *source.config, mapping));
+  if (mapping != nullptr && mapping->library == begun.generation->library())
+    spdlog::warn(
+        "module {} cannot be mapped again, so it reuses the static variables of an earlier generation",
+        module);
   for (const auto& [type, why] : source.unresolved_types) {
     if (type_named(begun, type)) return error(ErrorCode::bad_config, why);
   }
@@ -80,8 +86,9 @@ void ModuleRuntime::load(const std::string& module, const deployment::File& file
   const auto trial =
       options_.types->opens_types() ? std::optional(options_.files->next_trial()) : std::nullopt;
   auto job = [this, module, file, source, trial, tried = std::exchange(tried_sha256_, {}),
-              done = std::move(done)] {
-    const Result<Begun> begun = source ? begin(module, source.value(), trial, tried) : source.error();
+              reserve = ended_.reserve_of(file.sha256), done = std::move(done)] {
+    const Result<Begun> begun =
+        source ? begin(module, source.value(), trial, tried, reserve) : source.error();
     return [this, module, file, source, done, begun] {
       done(begun ? add({module, file, begun.value()}, *source.value().config) : begun.error());
     };
@@ -302,6 +309,7 @@ deployment::Progress ModuleRuntime::progress(const std::string& module) const {
   for (deployment::TypeProgress& type : progress.types) {
     type.is_in_old = type_named(running.old_one, type.name) != nullptr;
     type.is_in_new = type_named(running.new_one, type.name) != nullptr;
+    if (growing_lags_.contains(type.name)) progress.growing_lag = growing_lags_.at(type.name);
   }
   return progress;
 }
@@ -328,6 +336,12 @@ void ModuleRuntime::add_issues(management::Check& issues) const {
 // No new reference to a retired generation can be created, so its use count never increases.
 void ModuleRuntime::poll() {
   follow_fallbacks();
+  ended_.poll([this](const EndedGenerations::Ended& ended) {
+    const auto running = running_.find(ended.module);
+    if (running == running_.end()) return false;
+    const std::optional<deployment::File>& former = running->second.plan.former_file;
+    return former && former->sha256 == ended.sha256 && !is_loaded(*former);
+  });
   for (Begun& begun : std::exchange(retired_, {})) {
     const auto is_free = [](const auto& part) { return part.use_count() == 1; };
     const bool has_free_parts =
@@ -342,11 +356,13 @@ void ModuleRuntime::poll() {
       continue;
     }
     const std::string path = begun.generation->source();
-    options_.thread->put(path, [ending = std::move(begun)]() mutable {
+    options_.thread->put(path, [this, ending = std::move(begun)]() mutable {
       const management::ModuleInfo info = info_of(ending);
+      EndedGenerations::Ended ended{info.id, info.sha256, ending.generation->mapping()};
       ending = {};
       spdlog::info("generation {} of module {} {} has been unloaded", info.generation, info.id, info.version);
-      return base::Worker::Completion();
+      return base::Worker::Completion(
+          [this, ended = std::move(ended)]() mutable { ended_.add(std::move(ended)); });
     });
   }
 }
@@ -358,6 +374,7 @@ std::set<fs::path> ModuleRuntime::mapped_copies() const {
   };
   for (const Loaded& loaded : loaded_) add_names(loaded.begun);
   std::ranges::for_each(retired_, add_names);
+  ended_.add_names(copies);
   return copies;
 }
 

@@ -21,6 +21,7 @@
 #include "host/api/status.hpp"
 #include "host/base/worker.hpp"
 #include "host/deployment/runtime.hpp"
+#include "host/loading/ended_generations.hpp"
 #include "host/loading/module_files.hpp"
 #include "host/loading/sink_writers.hpp"
 #include "host/loading/type_rollouts.hpp"
@@ -51,6 +52,7 @@ class ModuleRuntime : public deployment::Runtime {
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies;
     // How long the input of a module that starts on trial waits for the fallback to get ready.
     std::int64_t fallback_timeout_ms = 0;
+    lanes::LaneGroup* lanes = nullptr;
   };
 
   explicit ModuleRuntime(Options options) : options_(std::move(options)) {}
@@ -62,11 +64,15 @@ class ModuleRuntime : public deployment::Runtime {
   void reload_strategies(const std::function<void()>& then);
   // Notes that a file has passed a trial, which its load then need not repeat.
   void passed_trial(std::string sha256) { tried_sha256_ = std::move(sha256); }
+  // Sets, by type, a partition whose lag is growing. See deployment::Progress::growing_lag.
+  void set_growing_lags(std::map<std::string, std::string> partitions) {
+    growing_lags_ = std::move(partitions);
+  }
   // Returns null if the file is not loaded.
   const modules::Registry::Begun* find(const deployment::File& file) const;
   // Names each generation that entities are waiting for, because it is not ready.
   void add_issues(management::Check& issues) const;
-  // The names of the copies that the loaded generations use.
+  // The names of the copies that the loaded generations use, or that are kept for a rollback.
   std::set<std::filesystem::path> mapped_copies() const;
 
   // Lists the generations that the current plans refer to. [any-thread]
@@ -107,7 +113,7 @@ class ModuleRuntime : public deployment::Runtime {
   };
 
   Result<Begun> begin(const std::string& module, const Source& source, const std::optional<Trial>& trial,
-                      const std::string& tried) const;
+                      const std::string& tried, const std::optional<EndedGenerations::Ended>& reserve) const;
   Result<void> add(Loaded loaded, const config::Config& config);
   void retire(const std::function<bool(const Loaded&)>& is_over);
   TypeRollouts::Rollouts rollouts_of(const Running& running) const;
@@ -119,7 +125,9 @@ class ModuleRuntime : public deployment::Runtime {
   std::vector<Loaded> loaded_;
   std::map<std::string, Running> running_;  // keyed by module id
   std::vector<Begun> retired_;              // kept until their last reference is released
+  EndedGenerations ended_{*options_.registry, *options_.lanes, *options_.thread};
   std::string tried_sha256_;
+  std::map<std::string, std::string> growing_lags_;
   mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
   // The generations that have entity types or formats.

@@ -69,6 +69,7 @@ void trial_fields(Codec& codec, deployment::Signature::Type& type) {
   codec.flag("keeps_state", type.keeps_state);
   codec.number("state_version", type.state_version);
   codec.number("state_version_min", type.state_version_min);
+  codec.flag("has_rows", type.has_rows);
   codec.set("handlers", type.handlers);
   codec.map("messages", type.codecs);
 }
@@ -78,6 +79,7 @@ void trial_fields(Codec& codec, TriedModule& tried) {
   codec.text("version", tried.version);
   codec.flag("has_strategies", tried.signature.has_strategies);
   codec.set("formats", tried.signature.formats);
+  Codec::scalar(codec, tried.signature.stored_shapes);
   codec.map("types", tried.signature.types, cluster::wire_list_max, trial_fields);
 }
 

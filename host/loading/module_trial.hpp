@@ -22,8 +22,8 @@ struct Trial {
   std::filesystem::path source;  // the original path, for error messages
   // The files of the modules that the host has loaded, which the child maps too.
   std::vector<std::filesystem::path> loaded_copies;
-  // The ids of the modules that have used a library of the whole process. The host never unmaps a module that
-  // has run, so a new version of one of these may share that library with an earlier version. To test that
+  // The ids of the modules that have used a library of the whole process. The host never unmaps those,
+  // so a new version of one of these may share that library with an earlier version. To test that
   // case, the child loads the file twice if its module id is in this list.
   std::vector<std::string> mapped_modules;
   std::string settings{};  // empty, or the result of `trial_settings`

@@ -19,6 +19,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/loading/module_fit.hpp"
+#include "host/loading/type_policies.hpp"
 #include "host/sources/misplaced_records.hpp"
 
 namespace shoal::control {
@@ -57,6 +58,27 @@ const char* start_text(const config::Source& source) {
   return "its start time";
 }
 
+std::string new_type_text(const config::Config& config, const std::string& name,
+                          const deployment::Signature::Type& type) {
+  if (is_unused(config, name, type.has_rows || type.handlers.contains("on_alarm")))
+    return fmt::format("not started: a type with rows or alarms needs a table [types.{}]", name);
+  const config::EntityType& settings = settings_of(config, name);
+  const bool is_fed = has_source(config, name);
+  const std::uint32_t count = shards_without_source(config, name);
+  const std::string shards = is_fed && !settings.shards && !settings.workers
+                                 ? "a shard per partition"
+                                 : fmt::format("{} shard{}", count, count == 1 ? "" : "s");
+  const std::string partitioner = settings.partitioner != "auto" ? "partitioner " + settings.partitioner
+                                  : is_fed                       ? "the partitioner of its topics"
+                                                                 : "partitioner murmur2";
+  const std::string layout =
+      settings.has_workers() ? shards + " with one worker each" : shards + " and " + partitioner;
+  if (settings.durability == config::Durability::none)
+    return "not durable: its state is lost at each restart or move; " + layout;
+  return fmt::format("durable ({}); permanent: {}",
+                     settings.durability == config::Durability::events ? "events" : "state", layout);
+}
+
 // At a canary's share, a type runs both generations with the same settings.
 Result<void> check_canary(const config::Config& current, const config::Config& next,
                           const modules::Registry::Begun& old_one) {
@@ -64,7 +86,7 @@ Result<void> check_canary(const config::Config& current, const config::Config& n
     if (durability_of(current, type->name) == durability_of(next, type->name)) continue;
     return error(ErrorCode::refused, "the durability of type {} changes", type->name);
   }
-  return check_settings_fit(next, old_one);
+  return check_settings(next, old_one.types);
 }
 
 void add_losses(const deployment::Target& target, const deployment::Signature& old_one,
@@ -371,6 +393,8 @@ void RevisionCheck::conclude(Work& work) const {
   if (work.setback && work.verdict.problems.empty())
     return work.done(error(ErrorCode::unavailable, work.setback->message));
   std::map<std::string, std::string> providers;  // by type
+  const std::set<std::string> types_in_current = application::types_in(work.current);
+  const std::set<std::string> types_in_revision = application::types_in(work.revision().document);
   bool knows_all_types = true;
   for (const Work::Module& module : work.modules) {
     knows_all_types = knows_all_types && module.signature;
@@ -379,6 +403,11 @@ void RevisionCheck::conclude(Work& work) const {
     if (module.replaced)
       add_losses(module.target, *module.replaced, *module.signature, module.failed_rollback, work.verdict);
     for (const auto& [type, shown] : module.signature->types) {
+      const auto running = work.types.find(type);
+      const bool was_unused = running != work.types.end() && running->second.shards == 0 &&
+                              types_in_revision.contains(type) && !types_in_current.contains(type);
+      if (was_unused || (running == work.types.end() && module.target.since == work.revision().number))
+        work.verdict.new_types[type] = new_type_text(work.config, type, shown);
       const auto [provider, is_first] = providers.emplace(type, module.target.module);
       if (is_first) continue;
       work.verdict.problems.push_back(

@@ -165,6 +165,24 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
 
 }  // namespace
 
+bool is_unused(const config::Config& config, const std::string& type, bool needs_settings) {
+  return needs_settings && !has_source(config, type) && type_of_log(config, type) == nullptr &&
+         std::ranges::count(config.types, type, &config::EntityType::name) == 0;
+}
+
+bool is_unused(const config::Config& config, const modules::EntityType& type) {
+  return is_unused(config, type.name, type.behaviour.has_rows() || type.behaviour.takes_alarms());
+}
+
+Result<void> check_settings(const config::Config& config, const modules::Registry::Types& types) {
+  const auto is_used = [&](const auto& type) { return !is_unused(config, *type); };
+  const bool runs_any = std::ranges::any_of(types, is_used);
+  for (const auto& type : types) {
+    if (is_used(type) || !runs_any) SHOAL_TRYV(type_policy(config, *type));
+  }
+  return success();
+}
+
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
   const config::EntityType* heir = type_of_log(config, type.name);
   if (heir != nullptr && heir->name != type.name) {

@@ -3,7 +3,7 @@
 
 #include "host/config/config.hpp"
 #include "host/engine/entities/type_policy.hpp"
-#include "host/modules/entity_type.hpp"
+#include "host/modules/registry.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::control {
@@ -12,5 +12,12 @@ namespace shoal::control {
 // with bad_config if the type lacks the configured stop message, if the minimum backoff exceeds the maximum,
 // or if the hash of the type's name collides with that of another durable type.
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type);
+
+// Whether the type cannot run with the default settings, and the application has neither a table nor a source
+// for it. Such a type is loaded with its module, but is not opened.
+bool is_unused(const config::Config& config, const std::string& type, bool needs_settings);
+bool is_unused(const config::Config& config, const modules::EntityType& type);
+// Fails unless each used type of a module fits its settings. A module whose types are all unused fails too.
+Result<void> check_settings(const config::Config& config, const modules::Registry::Types& types);
 
 }  // namespace shoal::control

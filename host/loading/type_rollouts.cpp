@@ -77,6 +77,10 @@ Result<void> check_not_renamed(const lanes::LaneGroup& lanes, const config::Conf
   return success();
 }
 
+bool TypeRollouts::is_needed(const Type& type) const {
+  return type.wanted.old_type && (type.open || !is_unused(*config_, *type.wanted.old_type));
+}
+
 bool TypeRollouts::lacks_role(const modules::EntityType& type) const {
   return !may_be_home(*config_, settings_of(*config_, type.name));
 }
@@ -105,7 +109,7 @@ Result<void> TypeRollouts::admit_to_journal(const modules::EntityType& type) {
 }
 
 Result<void> TypeRollouts::admit(const modules::Registry::Types& types, const config::Config& config) {
-  for (const auto& type : types) SHOAL_TRYV(type_policy(config, *type));
+  SHOAL_TRYV(check_settings(config, types));
   follow_config();
   for (const auto& type : types) {
     SHOAL_TRYV(check_not_renamed(*options_.lanes, config, type->name));
@@ -119,7 +123,8 @@ Result<void> TypeRollouts::admit(const modules::Registry::Types& types, const co
     }
     purposes_[type->name] = {type, config.revision, durability_of(config, type->name)};
     if (config.revision > config_->revision) continue;
-    if (open || has_source(*config_, type->name) || is_admitted_late(*type)) continue;
+    if (open || has_source(*config_, type->name) || is_admitted_late(*type) || is_unused(config, *type))
+      continue;
     // While the journal is unavailable, `open` keeps trying.
     const Result<void> admitted = admit_to_journal(*type);
     if (!admitted && admitted.error().code != ErrorCode::unavailable) return admitted.error();
@@ -217,14 +222,14 @@ void TypeRollouts::refuse(Type& type, const Error& why) {
 void TypeRollouts::poll() {
   follow_config();
   for (const auto& [name, type] : types_) {
-    if (!type.open && type.wanted.old_type) options_.lanes->expect_type(name);
+    if (!type.open && is_needed(type)) options_.lanes->expect_type(name);
   }
   management::Check issues;
   for (auto& [name, type] : types_) {
     management::Check own;
     if (!type.open) type.open = options_.lanes->find_type(name);
     if (!type.is_given) give(type);
-    if (!type.open && type.wanted.old_type && may_open_ && !has_source(*config_, name)) open(name, type, own);
+    if (!type.open && is_needed(type) && may_open_ && !has_source(*config_, name)) open(name, type, own);
     if (type.is_outdated && type.wanted.old_type) prepare_reopen(name, type, own);
     if (type.next) reopen(type);
     // A type that still runs its former definition is no reason to take this host out of service.
@@ -394,7 +399,7 @@ void TypeRollouts::finish_reopens() {
 std::string TypeRollouts::waits_for() const {
   if (config_ != options_.config->get()) return "the types are changing";
   for (const auto& [name, type] : types_) {
-    if (!type.wanted.old_type) continue;
+    if (!is_needed(type)) continue;
     if (!type.refusal.empty()) return fmt::format("type {} is rejected", name);
     if (!type.open) return fmt::format("type {} is opening", name);
     if (type.is_outdated) return fmt::format("type {} is reopening", name);
@@ -414,7 +419,7 @@ bool TypeRollouts::has_tried() const {
   if (!may_open_ || config_ != options_.config->get()) return false;
   return std::ranges::all_of(types_, [this](const auto& named) {
     const auto& [name, type] = named;
-    return !type.wanted.old_type || type.open || type.has_issue ||
+    return !is_needed(type) || type.open || type.has_issue ||
            (has_source(*config_, name) && (options_.sources == nullptr || options_.sources->has_tried()));
   });
 }
@@ -480,8 +485,8 @@ void TypeRollouts::add_progress(const std::string& module, const modules::Genera
     progress.types.back().is_durable = durability_of(*config_, name) != config::Durability::none;
     if (type.open) add_open_type(type, newer, progress, sum);
   }
-  progress.evidence = {sum.turns,     sum.regressions,  sum.unverified,
-                       sum.old_turns, sum.old_failures, sum.example};
+  progress.evidence = {sum.turns,   sum.regressions, sum.unverified, sum.old_turns,   sum.old_failures,
+                       sum.example, sum.times,       sum.old_times,  sum.former_times};
 }
 
 }  // namespace shoal::control

@@ -119,6 +119,7 @@ class TypeRollouts {
   std::optional<Result<lanes::TypeLayout>> next_layout(const Type& type) const;
   void reopen(Type& type);
   std::uint32_t shard_count_of(const modules::EntityType& type) const;
+  bool is_needed(const Type& type) const;
   bool lacks_role(const modules::EntityType& type) const;
   bool is_admitted_late(const modules::EntityType& type) const;
   bool awaits_spec(const modules::EntityType& type) const;

@@ -5,8 +5,8 @@ find_package(nlohmann_json REQUIRED)
 
 # What reads a module's file and settings and loads nothing.
 shoal_library(shoal_module_input
-  SOURCES bundle.cpp config_view.cpp elf_check.cpp elf_rewrite.cpp file_hash.cpp module_directories.cpp
-          module_file.cpp)
+  SOURCES bundle.cpp config_view.cpp elf_check.cpp elf_rewrite.cpp file_hash.cpp lasting_imports.cpp
+          module_directories.cpp module_file.cpp)
 target_link_libraries(shoal_module_input PRIVATE ${ARCHIVE_LIBRARY} OpenSSL::Crypto
                                                  nlohmann_json::nlohmann_json)
 
@@ -14,6 +14,6 @@ shoal_library(shoal_modules
   SOURCES behaviour.cpp bounded_writer.cpp check.cpp decoded_objects.cpp entity_type.cpp event_table.cpp
           format.cpp generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp
           mapping.cpp module_interface.cpp noexec.cpp process_libraries.cpp registry.cpp
-          temporary_directory.cpp
+          temporary_directory.cpp thread_exits.cpp
   LINKS shoal_module_input)
 target_link_libraries(shoal_modules PRIVATE shoal_config ${CMAKE_DL_LIBS})

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "host/modules/elf_image.hpp"
+#include "host/modules/lasting_imports.hpp"
 #include "shoal/abi/module.h"
 
 namespace shoal::modules {
@@ -394,6 +395,7 @@ void Dynamic::add_symbol(const Elf64_Sym& symbol, ElfSummary& summary) const {
   const std::string_view name = image_.name(summary.layout, symbol.st_name);
   if (symbol.st_shndx == SHN_UNDEF) {
     summary.registers_thread_exits |= name.starts_with("__cxa_thread_atexit");
+    if (summary.lasting_import.empty() && has_lasting_effect(name)) summary.lasting_import = name;
     return;
   }
   // An absolute symbol is the name of a version node, not something to call.

@@ -37,6 +37,9 @@ struct ElfSummary {
   bool exports_entry = false;  // the file defines `shoal_module_entry`
   // The file imports __cxa_thread_atexit*, which means that it has a thread_local with a destructor.
   bool registers_thread_exits = false;
+  // The first imported function with which the file may leave a thread, or a pointer to itself, in the
+  // process. Empty if there is none.
+  std::string lasting_import{};
   bool no_delete = false;  // the file was linked with -z nodelete
   // Symbol versions, such as "GLIBC_2.34". Those that the file needs are listed by library.
   std::map<std::string, std::set<std::string>> needed_versions;

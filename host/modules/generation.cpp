@@ -30,7 +30,9 @@ Result<std::shared_ptr<Generation>> Generation::open(const ModuleFile& file, con
     return not_loaded(file.source, "it does not export " SHOAL_MODULE_ENTRY_NAME
                                    ": a module needs SHOAL_MODULE(…) and the SDK's shoal_add_module()");
   }
-  SHOAL_TRY(mapping, map_module(file, options.copies_dir, options.copies_key));
+  Result<Mapping> mapped = map_module(file, options.copies_dir, options.copies_key);
+  if (!mapped && options.reserve != nullptr) mapped = *options.reserve;
+  SHOAL_TRY(mapping, std::move(mapped));
   const auto module = shake_hands(*mapping.library);
   if (!module) {
     mapping.library->close();  // only its entry function has run
@@ -87,28 +89,32 @@ Result<void> Generation::init(const config::ModuleTable& table) {
   if (const auto checked = check_offsets_factory(offsets_); !checked) {
     return not_loaded(source_, checked.error().message);
   }
-  return read_schemas();
+  SHOAL_TRYV(read_document(SHOAL_SCHEMA_FACTORY_ID, "the OpenAPI operations of this module take any JSON",
+                           schemas_));
+  return read_document(SHOAL_STORED_SHAPES_FACTORY_ID,
+                       "its states and rows are not compared with those of other versions", stored_shapes_);
 }
 
-// Schemas are only documentation, so a module that fails to write them still runs.
-Result<void> Generation::read_schemas() {
-  SHOAL_TRY(found, factory(SHOAL_SCHEMA_FACTORY_ID));
+// No turn needs these documents, so a module that fails to write one still runs.
+Result<void> Generation::read_document(const char* factory_id, std::string_view effect_of_failure,
+                                       std::string& document) {
+  SHOAL_TRY(found, factory(factory_id));
   const auto* table = static_cast<const shoal_schema_factory*>(found);
   if (const auto checked = check_schema_factory(table); !checked)
     return not_loaded(source_, checked.error().message);
   if (table == nullptr) return success();
-  BoundedWriter document{SHOAL_SCHEMA_BYTES_MAX};
+  BoundedWriter written{SHOAL_SCHEMA_BYTES_MAX};
   shoal_status status = SHOAL_STATUS_FAILED;
   try {
-    status = table->write(instance_, document.abi());
+    status = table->write(instance_, written.abi());
   } catch (...) {
     return not_loaded(source_, "writing its schemas threw an exception, which a module must not do");
   }
   if (status == SHOAL_STATUS_OK) {
-    schemas_ = document.text();
+    document = written.text();
   } else {
     host_->log(SHOAL_LOG_WARNING,
-               fmt::format("the OpenAPI operations of this module take any JSON, because {}",
+               fmt::format("{}, because {}", effect_of_failure,
                            status == SHOAL_STATUS_TOO_LARGE
                                ? "its schemas exceed 1 MiB: split the module"
                                : fmt::format("writing its schemas failed with status {}", status)));

@@ -3,7 +3,7 @@
 // destroys the generation, and any thread may read it in between. The module registry and every EntityType of
 // the module share its ownership, so the module's code and instance outlive all of the module's entities. The
 // destructor calls the module's `quiesce` and `deinit` functions but leaves the library mapped. To unmap the
-// library, keep the result of `library()` and close it after the generation has been destroyed. A generation
+// library, keep the result of `mapping()` and close it after the generation has been destroyed. A generation
 // cannot be copied or moved.
 
 #include <cstdint>
@@ -40,6 +40,9 @@ class Generation {
     LogFunction log;
     std::string copies_key = "node.data_dir";  // the setting behind `copies_dir`, named in error messages
     std::filesystem::path cache_dir{};         // absolute, with a folder for each module; empty for none
+    // The mapping of an ended generation of the same file, which is reused if the file cannot be mapped
+    // again.
+    const Mapping* reserve = nullptr;
   };
 
   // Copies the module's file, maps the copy and checks that the module is compatible with this host, without
@@ -74,6 +77,8 @@ class Generation {
   // The unvalidated document of the factory `shoal.schema/1`, or an empty string if the module has none.
   // Requires: `init` has succeeded.
   const std::string& schemas() const { return schemas_; }
+  // The same for `shoal.stored-shapes/1`.
+  const std::string& stored_shapes() const { return stored_shapes_; }
 
   // Ends the period in which the module may register metrics. Loads may overlap, so only now is the
   // generation's number final.
@@ -105,7 +110,8 @@ class Generation {
 
  private:
   Result<const void*> factory(const char* factory_id) const;
-  Result<void> read_schemas();
+  Result<void> read_document(const char* factory_id, std::string_view effect_of_failure,
+                             std::string& document);
   Generation(const ModuleFile& file, const Options& options, Mapping mapping, const shoal_module& module);
 
   GenerationNumber number_;
@@ -121,6 +127,7 @@ class Generation {
   void* instance_ = nullptr;
   const shoal_offsets_factory* offsets_ = nullptr;
   std::string schemas_;
+  std::string stored_shapes_;
   bool initialized_ = false;
 };
 

@@ -1,8 +1,11 @@
 #include "host/modules/mapping.hpp"
 
 #include <fmt/core.h>
+#include <link.h>
 
 #include <algorithm>
+#include <bit>
+#include <span>
 #include <utility>
 
 #include "host/modules/elf_rewrite.hpp"
@@ -35,9 +38,11 @@ class Mapper {
     } else if (const Result<void> checked = check_libraries(libraries.value()); !checked) {
       return not_mapped(checked.error());
     }
+    mapping_.own_name = mapping_.copy.filename();
     SHOAL_TRYV(open(mapping_.copy, Library::Lookup::host_first));
     for (const auto& [name, path] : libraries.value())
       mapping_.shared_libraries[name] = mapped_fingerprint(name).value_or("");
+    mapping_.may_unmap = mapping_.shared_libraries.empty() && file_.elf.lasting_import.empty();
     return std::move(mapping_);
   }
 
@@ -59,6 +64,9 @@ class Mapper {
                                     rewrite_elf(object.extent.in(file_.bytes), object.elf.layout, rewrite)));
     }
     SHOAL_TRYV(open(paths.at(bundled_module_name), Library::Lookup::own_first));
+    mapping_.may_unmap = std::ranges::all_of(bundle.objects, [](const auto& object) {
+      return !object.second.is_shared && object.second.elf.lasting_import.empty();
+    });
     return std::move(mapping_);
   }
 
@@ -80,6 +88,7 @@ class Mapper {
     for (const auto& [name, object] : bundle.objects) {
       if (object.is_shared) mapping_.shared_libraries[name] = sha256_of(object.extent.in(file_.bytes));
     }
+    mapping_.own_name = own;
     std::map<std::string, fs::path> paths;
     for (const auto& [name, object] : bundle.objects)
       paths[name] = use(object.is_shared ? shared_directory(bundle.closure_of(name)) : own) / name;
@@ -125,7 +134,40 @@ class Mapper {
   Mapping mapping_;
 };
 
+void add_to_footprint(const dl_phdr_info& file, Footprint& sum) {
+  std::uint64_t tls_bytes = 0;
+  bool has_static_tls = false;
+  for (const ElfW(Phdr) & segment : std::span(file.dlpi_phdr, file.dlpi_phnum)) {
+    if (segment.p_type == PT_LOAD) sum.bytes += segment.p_memsz;
+    if (segment.p_type == PT_TLS) tls_bytes = segment.p_memsz;
+    if (segment.p_type != PT_DYNAMIC) continue;
+    for (auto* entry = std::bit_cast<const ElfW(Dyn)*>(file.dlpi_addr + segment.p_vaddr);
+         entry->d_tag != DT_NULL; ++entry)
+      has_static_tls =
+          has_static_tls || (entry->d_tag == DT_FLAGS && (entry->d_un.d_val & DF_STATIC_TLS) != 0);
+  }
+  ++sum.files;
+  if (has_static_tls) sum.static_tls_bytes += tls_bytes;
+}
+
 }  // namespace
+
+Footprint footprint_of_unused(const fs::path& copies_dir, const std::set<fs::path>& used_names) {
+  struct Census {
+    const fs::path& copies;
+    const std::set<fs::path>& used;
+    Footprint sum{};
+  } census{copies_dir, used_names};
+  const auto visit = [](dl_phdr_info* file, std::size_t, void* data) {
+    auto& [copies, used, sum] = *static_cast<Census*>(data);
+    const fs::path within = fs::path(file->dlpi_name).lexically_relative(copies);
+    if (!within.empty() && *within.begin() != ".." && !used.contains(*within.begin()))
+      add_to_footprint(*file, sum);
+    return 0;
+  };
+  ::dl_iterate_phdr(visit, &census);
+  return census.sum;
+}
 
 Result<Mapping> map_module(const ModuleFile& file, const fs::path& copies_dir,
                            const std::string& copies_key) {

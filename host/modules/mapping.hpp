@@ -9,6 +9,7 @@
 //
 // A path determines its content, so a host and its child processes can use the same directory. [any-thread]
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -28,7 +29,22 @@ struct Mapping {
   // system libraries are not listed.
   std::map<std::string, std::string> shared_libraries{};
   std::shared_ptr<Library> library{};
+  std::filesystem::path
+      own_name{};  // of the file or directory that it has mapped, and no other generation has
+  // Whether nothing can refer to its code once its generation has ended: it shares no library, and imports no
+  // function with a lasting effect (see ElfSummary).
+  bool may_unmap = false;
 };
+
+// What mapped files take of the process's limited resources.
+struct Footprint {
+  std::uint64_t files = 0;
+  std::uint64_t bytes = 0;             // of their segments
+  std::uint64_t static_tls_bytes = 0;  // from the dynamic linker's fixed reserve for thread-local storage
+};
+// Measures the mapped files in the directory of copies, except for those under `used_names`.
+Footprint footprint_of_unused(const std::filesystem::path& copies_dir,
+                              const std::set<std::filesystem::path>& used_names);
 
 // Runs the static constructors of the module and its libraries. Errors name the file. `copies_key` is the
 // setting behind `copies_dir`.

@@ -7,6 +7,7 @@
 #include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/modules/thread_exits.hpp"
 #include "shoal/abi/allocation.h"
 #include "shoal/event_number.hpp"
 
@@ -164,9 +165,10 @@ Result<Registry::Begun> Registry::begin(const ModuleFile& file, const config::Mo
 
 Result<Registry::Begun> Registry::begin_beside(const ModuleFile& file,
                                                const config::ModuleTable& module_config,
-                                               const config::Config& application) const {
+                                               const config::Config& application,
+                                               const Mapping* reserve) const {
   const auto type_config = [&](std::string_view type) { return settings_of(application, type).config; };
-  return begin_file(file, module_config, type_config, log_names(application), Place::beside);
+  return begin_file(file, module_config, type_config, log_names(application), Place::beside, reserve);
 }
 
 GenerationNumber Registry::next_number() const {
@@ -176,16 +178,17 @@ GenerationNumber Registry::next_number() const {
 
 Result<Registry::Begun> Registry::begin_file(const ModuleFile& file, const config::ModuleTable& module_config,
                                              const TypeConfig& type_config,
-                                             const std::map<std::string, std::string>& log_names,
-                                             Place place) const {
+                                             const std::map<std::string, std::string>& log_names, Place place,
+                                             const Mapping* reserve) const {
   std::unique_lock opening(open_mutex_);
-  SHOAL_TRY(generation, Generation::open(file, {next_number(), options_.copies_dir, options_.host_version,
-                                                options_.log, options_.copies_key, options_.cache_dir}));
+  SHOAL_TRY(generation,
+            Generation::open(file, {next_number(), options_.copies_dir, options_.host_version, options_.log,
+                                    options_.copies_key, options_.cache_dir, reserve}));
   opening.unlock();
   {
     const std::lock_guard lock(mutex_);
     MappedModule& mapped = mapped_[generation->id()];
-    ++mapped.generations;
+    if (reserve == nullptr || reserve->library != generation->library()) ++mapped.generations;
     mapped.shares_libraries |= !generation->mapping().shared_libraries.empty();
   }
   SHOAL_TRYV(generation->init(module_config));
@@ -298,6 +301,14 @@ std::vector<ModuleInfo> Registry::list() const {
 std::map<std::string, MappedModule> Registry::mapped() const {
   const std::lock_guard lock(mutex_);
   return mapped_;
+}
+
+void Registry::unmap(const std::string& module, const Mapping& mapping) {
+  bool is_unmapped = false;
+  ThreadExits::leak_during([&] { is_unmapped = mapping.library->close(); });
+  if (!is_unmapped) return;
+  const std::lock_guard lock(mutex_);
+  --mapped_[module].generations;
 }
 
 std::vector<Strategy> Registry::strategies() const {

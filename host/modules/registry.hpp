@@ -42,7 +42,7 @@ struct ModuleInfo {
   bool is_isolated = false;  // it is a bundle that shares no library
 };
 
-// What the loads of one module have left in the process, which never unmaps a generation that has run.
+// What the loads of one module have left in the process.
 struct MappedModule {
   std::uint64_t generations = 0;
   bool shares_libraries = false;  // one of them may have left state in a library that a later one uses
@@ -100,9 +100,10 @@ class Registry {
   Result<Begun> begin(const ModuleFile& file, const config::ModuleTable& module_config,
                       const TypeConfig& type_config) const;
   // Like `begin`, but the new generation may share its path, content, id and types with other generations of
-  // the same module. `application` has the settings and the log names of its types.
+  // the same module. `application` has the settings and the log names of its types. For `reserve`, see
+  // Generation::Options.
   Result<Begun> begin_beside(const ModuleFile& file, const config::ModuleTable& module_config,
-                             const config::Config& application) const;
+                             const config::Config& application, const Mapping* reserve = nullptr) const;
   Result<std::shared_ptr<const Generation>> add(Begun begun, const Accept& accept = {});
 
   // The generation is destroyed when its last reference is released.
@@ -121,15 +122,19 @@ class Registry {
   // The formats in use. During a replacement, the caller of `use_formats` decides between the generations.
   const FormatTable& formats() const { return formats_; }
   void use_formats(Formats formats) { formats_.set(std::move(formats)); }
-  // By module id. It includes the generations that have been removed, or whose `init` has failed.
+  // By module id. It includes the generations that have ended, or whose `init` has failed, unless they were
+  // unmapped.
   std::map<std::string, MappedModule> mapped() const;
+  // Runs the library's static destructors, and unmaps it if the dynamic linker allows that.
+  // Requires: its generation has ended, and `mapping.may_unmap`.
+  void unmap(const std::string& module, const Mapping& mapping);
 
  private:
   enum class Place : std::uint8_t { alone, beside };
 
   Result<Begun> begin_file(const ModuleFile& file, const config::ModuleTable& module_config,
                            const TypeConfig& type_config, const std::map<std::string, std::string>& log_names,
-                           Place place) const;
+                           Place place, const Mapping* reserve = nullptr) const;
   GenerationNumber next_number() const;
   Result<void> refuse_loaded_path(const std::filesystem::path& path) const;
   Result<void> refuse_loaded_content(const ModuleFile& file) const;

@@ -11,6 +11,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
 #include "host/engine/turns/id_format.hpp"
+#include "host/loading/type_policies.hpp"
 #include "host/process/clock.hpp"
 #include "host/sharding/request_queue.hpp"
 #include "host/sources/cluster_type.hpp"
@@ -169,6 +170,13 @@ Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) 
 Error ShardDirectory::why_not_open(const std::string& type) const {
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
+    if (const auto loaded = options_.loading->find_type(type);
+        loaded && is_unused(*options_.config->get(), *loaded)) {
+      return error(ErrorCode::not_found,
+                   "type {0} has rows or alarms, and so needs settings: add [types.{0}] with a durability to "
+                   "the application",
+                   type);
+    }
     if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config->get(), type)))
       break;
     if (options_.loading->opens_types())

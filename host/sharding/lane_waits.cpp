@@ -22,6 +22,7 @@ sharding::Waits LaneWaits::sample(const sharding::Region& region, std::int64_t n
     const auto end = region.entries().lower_bound({number, ShardId{type->shard_count}});
     for (auto at = region.entries().lower_bound({number, ShardId{0}}); at != end; ++at) {
       if (at->second.shard.phase > sharding::Phase::closing) continue;
+      if (type->pool) waits.oldest_turns_ms.emplace(at->first, oldest_turn_ms(*type->pool, at->first));
       sharding::Waits::Shard wait = wait_of(*type, at->first, now_ms);
       if (pool_ms > wait.for_ms) wait = {Stall::pool, pool_ms};
       // The published wait may be from the shard's previous stay on this host.
@@ -51,6 +52,16 @@ std::int64_t LaneWaits::hung_ms(const lanes::BlockingPool& pool, std::int64_t no
     shortest_ms = std::min(shortest_ms, thread.running ? now_ms - thread.since_ms : 0);
   }
   return shortest_ms;
+}
+
+// Requires: `hung_ms` has followed the pool's threads.
+std::int64_t LaneWaits::oldest_turn_ms(const lanes::BlockingPool& pool, sharding::ShardKey key) const {
+  std::int64_t oldest_ms = sharding::never_ms;
+  for (std::uint32_t index = 0; index < pool.threads(); ++index) {
+    const Thread& thread = threads_.at(&pool.watch(index));
+    if (thread.running == key) oldest_ms = std::min(oldest_ms, thread.since_ms);
+  }
+  return oldest_ms;
 }
 
 sharding::Waits::Shard LaneWaits::wait_of(const lanes::OpenType& type, sharding::ShardKey key,

@@ -33,6 +33,7 @@ class LaneWaits {
 
   const Thread& follow(const lanes::TurnWatch& watch, std::uint64_t ticks, std::int64_t now_ms);
   std::int64_t hung_ms(const lanes::BlockingPool& pool, std::int64_t now_ms);
+  std::int64_t oldest_turn_ms(const lanes::BlockingPool& pool, sharding::ShardKey key) const;
   sharding::Waits::Shard wait_of(const lanes::OpenType& type, sharding::ShardKey key,
                                  std::int64_t now_ms) const;
 

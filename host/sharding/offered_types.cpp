@@ -28,6 +28,7 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     for (const ShardId shard : shards) wanted.back().assign(shard);
     wanted.back().standbys = settings.standbys;
     wanted.back().wanted_definition = lanes.wanted_definition(*type);
+    wanted.back().is_suspended = lanes.suspension_of(*type) == lanes::Suspension::on_member;
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));

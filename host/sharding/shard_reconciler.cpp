@@ -17,6 +17,7 @@ namespace {
 // A periodic step is needed, because health issues can arise from timeouts alone and failed links must be
 // retried.
 constexpr std::int64_t check_interval_ms = 500;
+constexpr std::int64_t drain_interval_ms = 10;  // see Region::Drain
 constexpr std::int64_t parting_interval_ms = 10;
 
 lanes::ShardHome home_for_lanes(const sharding::HomeTable::Type& type, const sharding::Home& home,
@@ -122,6 +123,8 @@ void ShardReconciler::step(sharding::Now now) {
     publish_lease();
     publish_homes();
   } while (carry_out(now.ms));
+  if (sharding_.region().is_draining())
+    next_observation_ms_ = std::min(next_observation_ms_, now.ms + drain_interval_ms);
   types_.allow_reopens(*options_.lanes, sharding_);
   publish(now);
   next_check_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : check_interval_ms);

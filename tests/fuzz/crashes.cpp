@@ -11,7 +11,7 @@ void run(std::string_view input) {
   require(again.merge_encoded(list.encode()) && again.all() == list.all(), "a list comes back");
   for (const lanes::Crash& crash : list.all()) {
     require(lanes::encode_crash(crash).size() <= lanes::crash_bytes_max, "a crash is bounded");
-    list.suspends(crash.type, crash.file);
+    list.suspends(crash.type, crash.file, crash.member);
   }
   if (const auto note = lanes::TraceNote::decode(input))
     require(note->encode() == input, "a note has one form");

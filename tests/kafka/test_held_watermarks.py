@@ -233,6 +233,8 @@ class HeldWatermarks(HostCase):
             producer.produce(self.topic, value, KEYS[partition], partition, timestamp=self.now_ms // 1_000)
         self.assertEqual(0, producer.flush(60))
         self.wait_issue("timestamps_in_seconds", "1970-01-17", "seconds")
+        self.send(ALL, [self.now_ms // 1_000 + 2 * 24 * HOUR_MS])  # now only the event times are wrong
+        self.wait_issue("timestamps_in_seconds", "1970-01-19", "seconds")
         self.advance()
         self.wait_free()
         self.wait(lambda: "timestamps_in_seconds" not in str(why(self.host)["issues"]), "the warning ends")

@@ -23,6 +23,8 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   std::erase_if(members_, [sound_version](const Member& member) {
     return member.is_broken && member.state_version <= sound_version;
   });
+  const auto suspends = [this](const Member& member) { return is_suspended(member.uid); };
+  if (!std::ranges::all_of(members_, suspends)) std::erase_if(members_, suspends);
   remove_unhealthy(Cause::broken_link);
   remove_unhealthy(Cause::stalled);
   remove_unhealthy(Cause::clock_skew);
@@ -76,6 +78,10 @@ void Candidates::remove_waiting_newcomers() {
     return is_preparing(member.uid) &&
            std::ranges::none_of(homes, [&](const Home& home) { return home.owner.member == member.uid; });
   });
+}
+
+bool Candidates::is_suspended(Uid member) const {
+  return known_.report_of(member)->find(type_)->is_suspended;
 }
 
 bool Candidates::is_preparing(Uid member) const {
@@ -161,6 +167,7 @@ std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
   if (unhealthy_by(member)) return "it has stalled, or is on probation after a stall";
   std::string why = why_barred(member);
   if (!why.empty()) return why;
+  if (is_suspended(member)) return "the type keeps crashing it";
   return is_preparing(member) ? "it is waiting for a replica that the type reads, or for its module"
                               : "it cannot write its journal";
 }

@@ -3,7 +3,8 @@
 // up and reachable, has the type's role, and offers the type with the cluster's shard count, durability and
 // partitioner. A member with a broken journal is a candidate for a durable type only if no healthy member can
 // replace it. The same holds, for all types, for a member that has stalled, is sidelined by a broken link, or
-// has a skewed clock, and for a member that has none of the shards and is waiting for a replica.
+// has a skewed clock, for one that the type keeps crashing, and for one that has none of the shards and is
+// waiting for a replica.
 //
 // A shard needs a candidate whose module can read the state format version in the shard's log. If no member
 // can read that version, the members with the newest module are eligible, and they suspend the entities whose
@@ -72,7 +73,8 @@ class Candidates {
  private:
   void remove_unhealthy(Cause cause);
   void remove_waiting_newcomers();
-  // Requires: the member offers the type.
+  // These two require that the member offers the type.
+  bool is_suspended(Uid member) const;
   bool is_preparing(Uid member) const;
   std::string why_barred(Uid member) const;
   std::uint32_t newest_unreachable_version() const;

@@ -263,6 +263,8 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
       move(snapshot, target, shard, desired, home);
     } else if (found.cause) {
       give_home(snapshot, target, shard, desired, home);
+    } else if (meets_hanging_turn(key, before)) {
+      call_off(key, home);
     } else if (before.warm_up.exists()) {
       follow_warm_up(snapshot, target, shard, desired, home);
     } else if (moves) {
@@ -370,6 +372,20 @@ bool Planner::awaits_warm_up(ShardKey key, const Target& target, const DesiredMo
   const WarmUps::Outcome outcome = warm_ups_.outcome_of(key);
   if (outcome == WarmUps::Outcome::failed) cancel_warm_up(key, "has made no progress in reading ahead", home);
   return outcome != WarmUps::Outcome::ready;
+}
+
+// See Region::Drain. The new owner cannot have opened the shard, because it waits for the former one.
+bool Planner::meets_hanging_turn(ShardKey key, const Home& home) const {
+  if (!home.may_be_called_off() || known_.table.find(key.type)->spec.has_log()) return false;
+  const LocalShard* there = known_.reported(home.former.member, key);
+  return there != nullptr && there->phase == Phase::open && there->stall == Stall::own &&
+         known_.report_of(home.former.member)->version >= home.owner.decision;
+}
+
+void Planner::call_off(ShardKey key, Home& home) {
+  if (home.cause == Cause::manual) targets_.keep(key, home.former.member);
+  decide(home, home.former.member, home.cause);
+  home.text = "a move was called off, because a blocking turn of the shard hangs";
 }
 
 void Planner::cancel_warm_up(ShardKey key, const char* why, Home& home) {

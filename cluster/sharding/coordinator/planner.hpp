@@ -72,6 +72,8 @@ class Planner {
                       const DesiredMove& desired, Home& home);
   bool awaits_warm_up(ShardKey key, const Target& target, const DesiredMove& desired, Cause cause,
                       Home& home);
+  bool meets_hanging_turn(ShardKey key, const Home& home) const;
+  void call_off(ShardKey key, Home& home);
   void cancel_warm_up(ShardKey key, const char* why, Home& home);
   void follow_handover_deadline(ShardKey key, const Home& home);
   bool awaits_heir() const;

@@ -31,6 +31,7 @@ struct Waits {
   std::int64_t source_ms = 0;   // the same for the topics that feed durable types
   std::int64_t lane_ms = 0;     // for the lane that has hung longest
   std::map<ShardKey, Shard> shards{};
+  std::map<ShardKey, std::int64_t> oldest_turns_ms{};  // see Region::observe_pools
 };
 
 class StallWatch {

@@ -121,6 +121,11 @@ struct WarmUp {
 struct Home {
   bool has_standby(Uid member) const { return std::ranges::count(standbys, member) > 0; }
   bool has_reader(Uid member) const { return warm_up.member == member || has_standby(member); }
+  // Whether the shard is moving, but may as well stay with its former owner.
+  bool may_be_called_off() const {
+    return former.exists() && former.member != owner.member &&
+           (cause == Cause::balance || cause == Cause::manual);
+  }
   // Returns the owner that the shard will have when its warm-up, if any, has ended.
   Uid destination() const { return warm_up.exists() ? warm_up.member : owner.member; }
 

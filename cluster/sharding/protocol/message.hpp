@@ -133,6 +133,7 @@ struct Offer {
   std::uint8_t standbys = 0;  // the number of standbys per shard in the member's application
   // The definition that the member has to run. If it is not that of `spec`, the member waits for a reopen.
   std::uint64_t wanted_definition = spec.definition;
+  bool is_suspended = false;  // the type keeps crashing this member, and no other
   friend bool operator==(const Offer&, const Offer&) = default;
 };
 

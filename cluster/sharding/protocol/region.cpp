@@ -116,6 +116,32 @@ void Region::mark_all() {
   }
 }
 
+// A stall outlasts the move that it has called off, so that the shard is not chosen again.
+void Region::observe_pools(const std::map<ShardKey, std::int64_t>& oldest_turns_ms, std::int64_t now_ms,
+                           std::int64_t hang_ms) {
+  for (const auto& [key, oldest_ms] : oldest_turns_ms) {
+    const auto found = entries_.find(key);
+    if (found == entries_.end() || found->second.shard.phase != Phase::open) continue;
+    Entry& entry = found->second;
+    entry.has_pool = true;
+    if (entry.drain == Drain::waits) entry.drain_ms = std::min(entry.drain_ms, now_ms);
+    if (entry.drain_ms == never_ms) continue;
+    const bool has_drained = oldest_ms > entry.drain_ms;
+    const Stall stall = !has_drained && now_ms - oldest_ms >= hang_ms ? Stall::own : Stall::none;
+    if (std::exchange(entry.shard.stall, stall) != stall) ++revision_;
+    if (!has_drained) continue;
+    entry.drain_ms = never_ms;
+    if (entry.drain == Drain::waits) entry.drain = Drain::ended;
+    due_.insert(key);
+  }
+}
+
+bool Region::is_draining() const {
+  return std::ranges::any_of(entries_, [](const auto& each) {
+    return each.second.drain == Drain::waits && each.second.shard.phase == Phase::open;
+  });
+}
+
 void Region::step(std::int64_t now_ms, Outputs& outputs) {
   if (now_ms >= retry_ms_) {
     retry_ms_ = never_ms;
@@ -171,8 +197,15 @@ void Region::reconcile_running(Entry& entry, std::int64_t now_ms, Outputs& outpu
   const Home* home = table_.find(shard.key);
   if (!closes_all_ && home != nullptr && home->owner.member == self_ && !is_barred(shard.key.type)) {
     if (!table_.find(shard.key.type)->spec.has_log()) shard.decision = home->owner.decision;
+    entry.drain = Drain::none;
     if (shard.decision == home->owner.decision) return;
   }
+  if (entry.has_pool && shard.phase == Phase::open && entry.drain != Drain::ended && !closes_all_ &&
+      home != nullptr && home->may_be_called_off()) {
+    entry.drain = Drain::waits;
+    return;
+  }
+  shard.stall = Stall::none;
   shard.phase = Phase::closing;
   entry.since_ms = now_ms;
   outputs.shards.push_back({ShardCommand::Kind::close, shard.key, {}, {}});

@@ -23,6 +23,10 @@ namespace shoal::sharding {
 
 class Region {
  public:
+  // A blocking turn cannot be interrupted, and a shard that has begun to close serves nobody. Before a move
+  // that the coordinator may call off, the shard therefore stays open until its running turns have ended.
+  enum class Drain : std::uint8_t { none, waits, ended };
+
   struct Entry {
     // Whether the shard is not open, and has been lost at least three times in quick succession.
     bool keeps_failing() const;
@@ -32,6 +36,9 @@ class Region {
     // The backoff before a lost shard is reopened, and the time at which it ends.
     std::int64_t pause_ms = 0;
     std::int64_t retry_ms = never_ms;
+    bool has_pool = false;  // its type is blocking
+    Drain drain = Drain::none;
+    std::int64_t drain_ms = never_ms;  // the turns that were running at this time have to end
   };
 
   using Followed = std::map<TypeNumber, DeploymentVersion>;
@@ -69,6 +76,12 @@ class Region {
   void stop_opening();
   // Closes every shard, regardless of the table.
   void close_all();
+  // Takes, for each shard of a blocking type, the time at which its oldest running turn was first observed,
+  // or `never_ms`. A shard whose move waits for a turn that has run for `hang_ms` is reported as stalled.
+  void observe_pools(const std::map<ShardKey, std::int64_t>& oldest_turns_ms, std::int64_t now_ms,
+                     std::int64_t hang_ms);
+  // Whether a move is waiting for `observe_pools`.
+  bool is_draining() const;
   void step(std::int64_t now_ms, Outputs& outputs);
   std::int64_t wakeup_ms() const { return retry_ms_; }
 

@@ -144,6 +144,7 @@ void fields(Codec& codec, Offer& offer) {
   codec.text("group", offer.group, name_bytes_max);
   codec.text("assigned shards", offer.assigned, shards_max / 8);
   codec.choice("standbys", offer.standbys, std::uint8_t{standbys_max});
+  if (codec.since(2)) codec.flag("is suspended", offer.is_suspended);
 }
 
 void fields(Codec& codec, LocalShard& shard) {

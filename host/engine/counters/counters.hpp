@@ -178,7 +178,8 @@ struct TypeCounters {
   std::atomic<std::uint64_t> rows{0};
   std::atomic<std::uint64_t> row_bytes{0};
   ShownText large_states;
-  std::atomic<std::uint64_t> shards_closed{0};  // durable shards that do not own their logs
+  std::atomic<std::uint64_t> state_outside_events{0};  // 1 if an audit of the newest generation has failed
+  std::atomic<std::uint64_t> shards_closed{0};         // durable shards that do not own their logs
   // The number of workers that have failed recently, and a description of one of them, as of the last tick.
   std::atomic<std::uint64_t> failing_workers{0};
   ShownText worker_failure;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "host/base/turn_times.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
@@ -24,6 +25,9 @@ struct Evidence {
     unverified += more.unverified;
     old_turns += more.old_turns;
     old_failures += more.old_failures;
+    times.add(more.times);
+    old_times.add(more.old_times);
+    former_times.add(more.former_times);
   }
 
   std::uint64_t turns = 0;
@@ -32,6 +36,9 @@ struct Evidence {
   std::uint64_t old_turns = 0;
   std::uint64_t old_failures = 0;
   std::string example{};
+  base::TurnTimes times{};
+  base::TurnTimes old_times{};
+  base::TurnTimes former_times{};
 };
 
 struct RolloutProgress {

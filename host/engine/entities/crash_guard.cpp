@@ -19,7 +19,8 @@ std::string why_suspended(std::string_view type) {
       type, crashes_to_suspend, crash_window_ms / 60'000);
 }
 
-void CrashGuard::follow(const CrashList& crashes, const Generations& generations, Progress progress) {
+void CrashGuard::follow(const CrashList& crashes, std::string_view member, const Generations& generations,
+                        Progress progress) {
   is_held_ = is_suspended_ = halts_rollout_ = false;
   refused_.clear();
   fallback_crashes_.clear();
@@ -36,7 +37,7 @@ void CrashGuard::follow(const CrashList& crashes, const Generations& generations
     const std::string_view file = module_file_of(generations[side]);
     const bool is_ending = generations.is_final() && side != generations.side_of(0);
     const bool may_hold = !is_ending || progress == Progress::switching;
-    if (may_hold && crashes.suspends(type_, file)) is_held_ = is_suspended_ = true;
+    if (may_hold && crashes.suspends(type_, file, member)) is_held_ = is_suspended_ = true;
     for (const Crash& crash : crashes.all()) {
       // A crash outside of any entity holds all types of its generation, and may know only the file's hash.
       if (crash.type == TypeNumber{} && crash.verdict == CrashVerdict::pending &&

@@ -55,7 +55,8 @@ class CrashGuard {
   CrashGuard(TypeNumber type, ShardId shard, std::shared_ptr<const EntityIds> parked_ids)
       : screens_(parked_ids != nullptr), type_(type), shard_(shard), configured_(std::move(parked_ids)) {}
 
-  void follow(const CrashList& crashes, const Generations& generations, Progress progress);
+  void follow(const CrashList& crashes, std::string_view member, const Generations& generations,
+              Progress progress);
   void set_traced(bool traced) { is_traced_ = traced; }
 
   // Whether each turn is logged before it runs.

@@ -170,6 +170,24 @@ const modules::EntityType& EntityEdits::type_for(const Entity* entity, std::stri
   return generations[is_made ? entity->side() : generations.side_of(hash_of(id))];
 }
 
+std::size_t EntityEdits::erase_rows(Turn& turn, const std::string& id, std::string_view prefix,
+                                    std::size_t count_max) {
+  needs_.context.begin(turn, {id});
+  turn.entity().type = &type_for(needs_.entities.find(id, hash_of(id)), id);
+  RowChanges& changes = turn.durable()->rows();
+  std::size_t count = 0;
+  for (; count < count_max; ++count) {
+    const Row* row = changes.rows()->seek(id, prefix, SHOAL_SEEK_AT_OR_AFTER);
+    if (row == nullptr || !row->key().starts_with(prefix) ||
+        changes.erase(id, std::string(row->key())) != SHOAL_STATUS_OK)
+      break;
+  }
+  if (count > 0 && !needs_.context.journal->rows_edited(turn, id)) count = 0;
+  turn.roll_back();  // whatever has not been recorded
+  turn.begin();      // the turn must not keep a view of the id
+  return count;
+}
+
 Result<EditDraft> EntityEdits::edit_row(Turn& turn, const Edit& edit, const EditOptions& options) {
   turn.entity().type = &type_for(needs_.entities.find(edit.id, hash_of(edit.id)), edit.id);
   SHOAL_TRY(draft, draft_row(turn, edit, options));

@@ -52,6 +52,9 @@ class EntityEdits {
                                  const journal::StatesRead& stored);
   // Like `apply`, for a blocking type, whose edits run in its pool.
   void submit(Turn& turn, const management::EditBatch& batch, OnEdited done);
+  // Erases up to `count_max` of the entity's rows whose keys begin with `prefix`, and returns their number.
+  // Requires: the shard is durable and in service.
+  std::size_t erase_rows(Turn& turn, const std::string& id, std::string_view prefix, std::size_t count_max);
 
  private:
   struct Fetch {

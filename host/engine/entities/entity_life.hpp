@@ -15,6 +15,7 @@
 
 #include "host/engine/entities/captured_calls.hpp"
 #include "host/engine/entities/entity_activity.hpp"
+#include "host/engine/entities/entity_audit.hpp"
 #include "host/engine/entities/entity_reloads.hpp"
 #include "host/engine/entities/entity_snapshots.hpp"
 #include "host/engine/entities/entity_timers.hpp"
@@ -205,9 +206,11 @@ template <class Cause>
 [[gnu::noinline]] Handled EntityLife::handle_timed(Turn& turn, Entity& entity, bool is_new,
                                                    const Cause& cause) {
   const TurnTelemetry telemetry(context_, turn, cause);
+  begin_audit(context_, turn, entity);
   const std::int64_t start_ns = steady_ns();
   const Handled handled = call_and_record(turn, entity, is_new, cause);
   telemetry.end(turn, *handled.entity, handled.status, {start_ns, steady_ns()});
+  end_audit(context_, turn, handled);
   return handled;
 }
 

@@ -64,7 +64,10 @@ Evidence Generations::evidence() const {
           own.unverified,
           other.turns - std::min(other.turns, before_.turns),
           other.failed_turns - std::min(other.failed_turns, before_.failed_turns),
-          own.example};
+          own.example,
+          own.times,
+          other.times.since(before_.times),
+          other.times};
 }
 
 const modules::EntityType& Generations::with_newest_state() const {

@@ -35,6 +35,8 @@ class Generations {
     std::uint64_t lent = 0;      // the number of turns (handler calls) in flight in a blocking type's pool
     std::uint64_t turns = 0;
     std::uint64_t failed_turns = 0;
+    base::TurnTimes times{};
+    bool changes_state_outside_events = false;  // see StateAudit
     // TurnReruns keeps the remaining fields while the generation is on trial.
     std::uint64_t regressions = 0;
     std::uint64_t unverified = 0;

@@ -334,7 +334,7 @@ std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
 void Shard::follow_crashes() {
   const CrashBoard* board = context_.shared_state->crashes;
   if (board == nullptr || board->version() == 0) return;
-  guard().follow(*board->list(), generations(), rollout_.reached());
+  guard().follow(*board->list(), board->member(), generations(), rollout_.reached());
   recover_unparked();
 }
 

@@ -84,8 +84,10 @@ const TypeMemory::NamedMeter& TurnTelemetry::meter_of(TypeMemory& memory, const 
   // Callers decide which turns are spans, so these would bias the sample. A blocking type times all turns.
   const bool is_sample = is_due(turn) || context_.blocks();
   end(turn, status);
-  if (is_sample)
+  if (is_sample) {
     named_.meter->add({turn.steady_now_ns(), static_cast<std::uint64_t>(duration_ns), turn.abi()->random});
+    context_.generations().usage(entity.side()).times.add(duration_ns);
+  }
   if (turn.span_id() == 0) return;
   context_.shared_state->spans->push([&](Span& span) {
     span.parent = turn.incoming_trace();

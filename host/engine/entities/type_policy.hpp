@@ -25,6 +25,7 @@
 #include "host/engine/shard_tables/request_window.hpp"
 #include "host/engine/shard_tables/row_budget.hpp"
 #include "host/engine/turns/owned_input.hpp"
+#include "host/engine/turns/state_audit.hpp"
 
 namespace shoal::lanes {
 
@@ -173,6 +174,7 @@ class TypeMemory {
   Generations generations;
   FailureBudget failures;
   SaveMeter saves;
+  StateAudit audit;
   // The type runs no turns yet, because a replica that it reads is incomplete, or its module is not ready.
   bool is_preparing = false;
   // This host is closing the type's shards in order to open them again, so their messages wait.

@@ -9,6 +9,7 @@
 
 #include "host/engine/group/remote_receiver.hpp"
 #include "host/engine/lane.hpp"
+#include "host/engine/turns/turn_identity.hpp"
 #include "host/kafka/group_assignment.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -560,6 +561,19 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
   type.rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)), std::move(known));
   if (receiver_) receiver_->make_known(type.known());
   notify_of_type();
+}
+
+Suspension LaneGroup::suspension_of(const OpenType& type) const {
+  const CrashBoard* board = lanes_.front()->options().crashes;
+  if (board == nullptr || board->version() == 0) return Suspension::none;
+  const auto crashes = board->list();
+  const auto rollout = type.rollout->current();
+  Suspension widest = Suspension::none;
+  for (const auto& version : {rollout->old_type, rollout->new_type}) {
+    if (version)
+      widest = std::max(widest, crashes->suspension(type.number, module_file_of(*version), board->member()));
+  }
+  return widest;
 }
 
 bool LaneGroup::is_preparing(const OpenType& type) const {

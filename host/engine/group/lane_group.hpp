@@ -25,6 +25,7 @@
 #include "host/engine/partitions/shard_sources.hpp"
 #include "host/engine/partitions/stopped_partitions.hpp"
 #include "host/engine/remote/homes.hpp"
+#include "host/engine/turns/crash_list.hpp"
 #include "host/engine/turns/sink_format.hpp"
 #include "journal/ids.hpp"
 
@@ -167,6 +168,8 @@ class LaneGroup {
   bool awaits_sinks() const { return awaits_sinks_; }
   // Whether the type waits for a replica that it reads, for its module to get ready, or for a sink.
   bool is_preparing(const OpenType& type) const;
+  // Whether crashes have suspended a loaded version of the type on this host.
+  Suspension suspension_of(const OpenType& type) const;
   // Whether the type is withdrawn or may be reopened, and all of its local shards have closed.
   bool has_closed(const OpenType& type) const;
   // Undoes `withdraw_type`. Requires: the type has a generation; if the type is withdrawn, `has_closed` is

@@ -152,6 +152,10 @@ void DueTurns::show() const {
     });
     type.plan.counters->rows.store(rows, std::memory_order_relaxed);
     type.plan.counters->row_bytes.store(row_bytes, std::memory_order_relaxed);
+    Generations& generations = type.memory->generations;
+    const Side newest =
+        generations.are_two() && !generations.is_standby() ? generations.new_side() : generations.old_side();
+    type.plan.counters->state_outside_events = generations.usage(newest).changes_state_outside_events ? 1 : 0;
     type.plan.counters->large_states.show(type.memory->saves.warning(ctx_.turn.steady_now_ns()));
     type.plan.counters->reminders.store(reminders, std::memory_order_relaxed);
     type.plan.counters->remembered.store(remembered, std::memory_order_relaxed);

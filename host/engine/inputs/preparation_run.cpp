@@ -37,7 +37,7 @@ void PreparationRun::follow_crashes() {
   const auto list = board->list();
   for (const Crash& crash : list->all()) {
     if (crash.precedes_entity() && crash.verdict != CrashVerdict::rolled_back)
-      crashes_.push_back({crash, list->suspends(crash.type, crash.file)});
+      crashes_.push_back({crash, list->suspends(crash.type, crash.file, board->member())});
   }
 }
 

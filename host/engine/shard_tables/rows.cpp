@@ -17,7 +17,7 @@ constexpr std::size_t rows_dropped_at_once = 1'024;
 // All lanes write to the budget, so a shard reports only changes of this size.
 constexpr std::size_t unreported_bytes_max = 4 * 1024;
 
-constexpr std::size_t collections_max = 16;
+constexpr std::size_t collections_max = 254;
 constexpr unsigned abbreviated_bits = 56;
 constexpr std::uint64_t unlisted_collection = 0xFF;
 
@@ -35,7 +35,8 @@ std::uint64_t Rows::abbreviate(std::string_view key) const {
   const bool is_bound = end == std::string_view::npos && key.ends_with('\1');
   std::uint64_t abbreviation = 0;
   if (end != std::string_view::npos || is_bound) {
-    const auto listed = std::ranges::find(collections_, key.substr(0, std::min(end, key.size() - 1)));
+    const auto listed =
+        std::ranges::find(collections_, key.substr(0, std::min(end, key.size() - 1)), &Collection::name);
     if (listed == collections_.end()) return unlisted_collection << abbreviated_bits;
     abbreviation = static_cast<std::uint64_t>(listed - collections_.begin()) + 1;
     if (is_bound) return ((abbreviation + 1) << abbreviated_bits) - 1;
@@ -49,7 +50,16 @@ std::uint64_t Rows::abbreviate(std::string_view key) const {
 void Rows::add_collection(std::string_view key) {
   const std::size_t end = key.find('\0');
   if (end != std::string_view::npos && collections_.size() < collections_max)
-    collections_.emplace_back(key.substr(0, end));
+    collections_.push_back({std::string(key.substr(0, end))});
+}
+
+// Returns null if the row is in no listed collection.
+Rows::Collection* Rows::collection_of(std::uint64_t abbreviation, const Row& row) {
+  const std::uint64_t index = collection_in(abbreviation) - 1;
+  return index < collections_.size() && row.key().size() > collections_[index].name.size() &&
+                 row.key()[collections_[index].name.size()] == '\0'
+             ? &collections_[index]
+             : nullptr;
 }
 
 // A position in the order of the rows. It makes the bounds for the tree. Until there is a collision, the
@@ -145,6 +155,7 @@ Row& Rows::put(std::string_view entity, std::string_view key, std::string_view v
     }
     if (!has_collision_ && collides(place)) place.compares_ids = has_collision_ = true;
     tree_.insert(place.before(), {place.hash, place.abbreviation, made});
+    if (Collection* collection = collection_of(place.abbreviation, *made)) ++collection->count;
   } else {
     tree_.replace(place.through(), {place.hash, place.abbreviation, made});
     free(old);
@@ -158,6 +169,7 @@ void Rows::erase(std::string_view entity, std::string_view key) {
   if (row == nullptr) return;
   const Place place(*this, entity, key);
   tree_.erase(place.through());
+  if (Collection* collection = collection_of(place.abbreviation, *row)) --collection->count;
   free(row);
 }
 
@@ -170,7 +182,10 @@ void Rows::erase(std::string_view entity) {
 }
 
 void Rows::free_erased(std::size_t count) {
-  tree_.drop_garbage(count, [this](const Item& item) { free(item.row); });
+  tree_.drop_garbage(count, [this](const Item& item) {
+    if (Collection* collection = collection_of(item.abbreviation, *item.row)) --collection->count;
+    free(item.row);
+  });
 }
 
 bool Rows::drop_some() {

@@ -79,6 +79,13 @@ class Rows {
   // The number of rows and their memory. Both include erased rows that are not freed yet.
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
+  // The rows whose keys have one prefix before their first NUL. The count is like `size`, and may be 0.
+  struct Collection {
+    std::string name;
+    std::size_t count = 0;
+  };
+  // Lists the first 254 collections that have had rows.
+  const std::vector<Collection>& collections() const { return collections_; }
   bool is_over_budget() const {
     return options_.budget != nullptr &&
            (is_timed_ ? options_.budget->blocks_timed() : options_.budget->blocks_untimed());
@@ -108,6 +115,7 @@ class Rows {
 
   std::uint64_t abbreviate(std::string_view key) const;
   void add_collection(std::string_view key);
+  Collection* collection_of(std::uint64_t abbreviation, const Row& row);
   bool collides(const Place& place) const;
   std::size_t bytes_of(const Row& row) const;
   Row* make(const Place& place, std::string_view value);
@@ -116,9 +124,9 @@ class Rows {
 
   Options options_;
   BTree<Item> tree_;
-  std::vector<std::string> collections_;  // the keys' prefixes before their first NUL
-  bool has_collision_ = false;            // whether two ids have had the same hash
-  mutable Row* last_found_ = nullptr;     // saves an update its second search
+  std::vector<Collection> collections_;
+  bool has_collision_ = false;         // whether two ids have had the same hash
+  mutable Row* last_found_ = nullptr;  // saves an update its second search
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   std::size_t reported_bytes_ = 0;  // the part of `bytes_` that the budget knows of

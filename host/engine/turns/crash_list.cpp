@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "cluster/version.hpp"
+
 namespace shoal::lanes {
 
 namespace {
@@ -60,16 +62,22 @@ bool CrashList::parks_entity(const Crash& crash) const {
   return !crash.turn.has_message() || count_of_entity(crash) >= crashes_to_park;
 }
 
-bool CrashList::suspends(TypeNumber type, std::string_view file) const {
-  std::vector<std::int64_t> times_ms;
+// At cluster version 1, a member cannot tell the coordinator that it is suspended alone.
+Suspension CrashList::suspension(TypeNumber type, std::string_view file, std::string_view member) const {
+  Suspension found = Suspension::none;
+  std::vector<const Crash*> window;
   for (const Crash& crash : crashes_) {
     if (!is_crash_in(crash, type, file) || crash.is_resumed) continue;
-    times_ms.push_back(crash.unix_ms);
-    if (times_ms.size() >= crashes_to_suspend &&
-        crash.unix_ms - times_ms[times_ms.size() - crashes_to_suspend] <= crash_window_ms)
-      return true;
+    window.push_back(&crash);
+    if (window.size() > crashes_to_suspend) window.erase(window.begin());
+    if (window.size() < crashes_to_suspend || crash.unix_ms - window.front()->unix_ms > crash_window_ms)
+      continue;
+    if (cluster::active_version() < 2 ||
+        std::ranges::count(window, crash.member, &Crash::member) < std::ssize(window))
+      return Suspension::everywhere;
+    if (crash.member == member) found = Suspension::on_member;
   }
-  return false;
+  return found;
 }
 
 void CrashList::unpark(TypeNumber type, std::string_view entity) {

@@ -17,6 +17,13 @@ inline constexpr std::uint32_t crashes_to_park = 3;
 inline constexpr std::uint32_t crashes_to_suspend = 5;  // within `crash_window_ms`
 inline constexpr std::int64_t crash_window_ms = 600'000;
 
+// Where a type runs no turns, because it has crashed too often.
+enum class Suspension : std::uint8_t {
+  none,
+  on_member,  // all those crashes were on one member, so that member may be their cause
+  everywhere
+};
+
 class CrashList {
  public:
   static constexpr std::size_t crashes_max = 128;
@@ -33,8 +40,11 @@ class CrashList {
   // The number of crashes that count against the same entity and module file.
   std::uint32_t count_of_entity(const Crash& crash) const;
   bool parks_entity(const Crash& crash) const;
-  // A suspension does not expire.
-  bool suspends(TypeNumber type, std::string_view file) const;
+  // Returns the suspension that applies to `member`. It does not expire.
+  Suspension suspension(TypeNumber type, std::string_view file, std::string_view member) const;
+  bool suspends(TypeNumber type, std::string_view file, std::string_view member) const {
+    return suspension(type, file, member) != Suspension::none;
+  }
 
   // The crashes so far stop counting against the entity, or against the type. Their messages stay refused.
   void unpark(TypeNumber type, std::string_view entity);

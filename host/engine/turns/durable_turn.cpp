@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "host/engine/turns/state_audit.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -29,9 +30,11 @@ shoal_status DurableTurn::persist(shoal_turn& turn, std::uint32_t index, shoal_b
   events_.push_back({index, bytes_.size(), event.size});
   bytes_.insert(bytes_.end(), event.data, event.data + event.size);
   const shoal_phase phase = turn.phase;
+  if (audit_ != nullptr) audit_->check();
   turn.phase = SHOAL_PHASE_APPLY;
   const shoal_status status = behaviour.apply(slot_, index, type_->events[index].version, event);
   turn.phase = phase;
+  if (audit_ != nullptr) audit_->accept();
   if (status == SHOAL_STATUS_OK) return status;
   has_failed_ = true;
   bytes_.resize(events_.back().at);
@@ -81,6 +84,7 @@ shoal_status DurableTurn::add_tell(std::size_t bytes) {
 }
 
 void DurableTurn::restart() {
+  audit_ = nullptr;
   rows_.undo();
   events_.clear();
   changes_.resize(fired_bytes_ == 0 ? 0 : 1);

@@ -26,6 +26,7 @@ namespace shoal::lanes {
 inline constexpr std::string_view emit_id_header = "shoal-emit-id";
 
 struct PartitionPlan;
+class StateAudit;
 
 // Everything is kept in the order in which the turn produced it.
 class DurableTurn {
@@ -43,6 +44,7 @@ class DurableTurn {
     bytes_max_ = bytes_max;
     reminders_ = &reminders;
     slot_ = nullptr;
+    audit_ = nullptr;
     takes_events_ = false;
     has_failed_ = false;
     record_ = nullptr;
@@ -56,6 +58,9 @@ class DurableTurn {
     slot_ = slot;
     takes_events_ = takes_events;
   }
+  // Shows the turn's events to the audit, until the turn is restarted or the next one begins.
+  void set_audit(StateAudit* audit) { audit_ = audit; }
+  StateAudit* audit() const { return audit_; }
   // Describes the partition from which the following turns' Kafka records come. All offsets below
   // `finished_below` have finished.
   struct SourceMark {
@@ -195,6 +200,7 @@ class DurableTurn {
   const TellWindows* windows_ = nullptr;
   std::size_t bytes_max_ = 0;
   void* slot_ = nullptr;
+  StateAudit* audit_ = nullptr;
   bool takes_events_ = false;
   bool has_failed_ = false;
   bool needs_record_ = false;

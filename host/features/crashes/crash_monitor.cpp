@@ -9,7 +9,6 @@
 
 #include "host/api/percent.hpp"
 #include "host/engine/entities/crash_guard.hpp"
-#include "host/engine/turns/turn_identity.hpp"
 #include "host/http/member_wire.hpp"
 #include "host/process/clock.hpp"
 #include "host/services/host_parts.hpp"
@@ -49,18 +48,23 @@ std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashLis
   return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";
 }
 
-management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
-  const auto crashes = board.list();
+// Whether the type is suspended on this host alone, and other hosts have all of its shards.
+bool has_moved_away(const HostParts& host, const lanes::OpenType& type) {
+  const auto view = host.shards.view();
+  if (view == nullptr || type.is_local || host.lanes.suspension_of(type) != lanes::Suspension::on_member)
+    return false;
+  const sharding::HomeTable::Type* known = view->table->find(sharding::TypeNumber{type.number.value});
+  return known != nullptr && std::ranges::all_of(known->homes, [&](const sharding::Home& home) {
+           return home.owner.exists() && home.owner.member != view->self;
+         });
+}
+
+management::Check check_suspensions(const HostParts& host) {
   management::Check check{"types"};
-  for (const auto& type : types.all()) {
-    const auto rollout = type->rollout->current();
-    const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
-      return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
-    };
-    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type)) {
-      check.add(management::Severity::unhealthy,
-                {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
-    }
+  for (const auto& type : host.types.all()) {
+    if (host.lanes.suspension_of(*type) == lanes::Suspension::none || has_moved_away(host, *type)) continue;
+    check.add(management::Severity::unhealthy,
+              {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
   }
   return check;
 }
@@ -161,7 +165,7 @@ void CrashMonitor::log_new(const lanes::CrashList& crashes) {
         continue;
       spdlog::warn("type {} {} has crashed host {}{}: {}", type->name, culprit_of(crash), crash.member,
                    manner_of(crash), consequence_of(crash, crashes));
-      is_suspended = crashes.suspends(crash.type, crash.file);
+      is_suspended = crashes.suspends(crash.type, crash.file, options_.member);
     }
     if (is_suspended) spdlog::error("{}", lanes::why_suspended(type->name));
   }
@@ -198,10 +202,18 @@ void CrashMonitor::replicate(Clock::time_point now) {
 void add_crashes(HostParts& host, CrashMonitor& crashes) {
   host.features.on_join(std::bind_front(&CrashMonitor::attach, &crashes));
   host.health.add_checks([&](HostHealth::Checks& checks) {
-    if (management::Check types = check_suspensions(crashes.board(), host.types); !types.ok)
-      checks.push_back(std::move(types));
+    if (management::Check types = check_suspensions(host); !types.ok) checks.push_back(std::move(types));
   });
   host.health.add_warnings([&](HostHealth::Issues& issues) {
+    for (const auto& type : host.types.all()) {
+      if (!has_moved_away(host, *type)) continue;
+      issues.push_back(
+          {.code = "host_excluded",
+           .message = fmt::format("type {} keeps crashing this host, which therefore gets none of its shards",
+                                  type->name),
+           .command = "shoal type resume " + type->name,
+           .type = type->name});
+    }
     add_crash_warnings(*crashes.board().list(), host.types, process::unix_ms(), issues);
   });
 }

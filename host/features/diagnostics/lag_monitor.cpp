@@ -19,6 +19,7 @@ namespace shoal::control {
 namespace {
 
 constexpr std::int64_t turn_sample_interval_ms = 40;
+constexpr std::int64_t growing_lag_ms_min = 3'000;
 
 // The consumer's high watermark is only a fallback. It is stale while fetches or the lane hang, and includes
 // the records of open transactions, which cannot be read yet.
@@ -151,6 +152,9 @@ void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports&
     PartitionReport& report = reports.emplace_back(PartitionReport{
         settings->name, type->name, plan.topic, plan.partition.value, shard.value, sample.next.has_value(),
         evidence.lag_ms, evidence.lag_records, plan.counters, settings->time});
+    report.is_lag_growing = report.is_read_here && !sample.is_paused &&
+                            evidence.lag_ms >= growing_lag_ms_min &&
+                            evidence.arrivals_per_second > evidence.finished_per_second;
     if (!lag.late_since_ms()) continue;
     evidence.partition = sources::name_of(plan.topic, plan.partition);
     evidence.type = type->name;
@@ -213,6 +217,16 @@ LagEvidence::Entity LagMonitor::entity_of(const TurnSampler::Turn& turn) const {
 std::shared_ptr<const LagMonitor::Reports> LagMonitor::partitions() const {
   const std::lock_guard lock(mutex_);
   return reports_;
+}
+
+std::map<std::string, std::string> LagMonitor::growing_lags() const {
+  const auto reports = partitions();
+  std::map<std::string, std::string> growing;
+  for (const PartitionReport& report : *reports) {
+    if (report.is_lag_growing)
+      growing.try_emplace(report.type, fmt::format("{}/{}", report.topic, report.partition));
+  }
+  return growing;
 }
 
 std::vector<management::HealthIssue> LagMonitor::issues() const {

@@ -55,6 +55,7 @@ class LagMonitor {
     std::shared_ptr<const lanes::PartitionCounters> counters{};
     config::SourceTime time{};
     std::shared_ptr<const management::HealthIssue> issue{};  // null unless the partition is late
+    bool is_lag_growing = false;  // it lags by seconds, and records arrive faster than they are finished
   };
   using Reports = std::vector<PartitionReport>;
 
@@ -65,6 +66,8 @@ class LagMonitor {
 
   // Returns the partitions of all hosts, as of the last half second. The result is never null.
   std::shared_ptr<const Reports> partitions() const;
+  // Returns, by type, a partition whose lag is growing.
+  std::map<std::string, std::string> growing_lags() const;
   std::vector<management::HealthIssue> issues() const;
   // Fills `lag_seconds` and `event_time` of the partitions.
   void add_status(std::vector<management::SourceStatus>& sources) const;

@@ -119,6 +119,12 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
                       .type = type.name});
   }
   add_waiting_entities(type, issues);
+  if (type.sum(&lanes::TypeCounters::state_outside_events) > 0) {
+    issues.push_back({.code = "state_outside_events",
+                      .message = fmt::format(
+                          "type {} is event-sourced, but its handlers change its state directly", type.name),
+                      .type = type.name});
+  }
   if (std::string failure = worker_failure(type); !failure.empty())
     issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
   if (const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked); blocked > 0) {

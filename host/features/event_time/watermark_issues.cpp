@@ -59,10 +59,10 @@ management::HealthIssue future_records_issue(const management::SourceTimeStatus&
 management::HealthIssue timestamps_in_seconds_issue(const config::Source& source,
                                                     const std::string& partition, std::int64_t timestamp) {
   return {.code = "timestamps_in_seconds",
-          .message = fmt::format("the Kafka timestamps of source {} seem to be in seconds", source.name),
-          .cause = fmt::format("the last record of partition {} has the timestamp {}, so it advances the "
-                               "watermark at most to {}",
-                               partition, timestamp, management::utc_text(timestamp)),
+          .message = fmt::format("the Kafka timestamps or the event times of source {} seem to be in seconds",
+                                 source.name),
+          .cause = fmt::format("partition {} has reached the time {}, which is {} in milliseconds", partition,
+                               timestamp, management::utc_text(timestamp)),
           .type = source.type};
 }
 

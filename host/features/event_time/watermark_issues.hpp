@@ -16,7 +16,7 @@ management::HealthIssue held_watermark_issue(const management::WatermarkStatus& 
 management::HealthIssue late_records_issue(const management::SourceTimeStatus& source);
 management::HealthIssue no_time_records_issue(const management::SourceTimeStatus& source);
 management::HealthIssue future_records_issue(const management::SourceTimeStatus& source);
-// `timestamp` is that of the last record of `partition`, which is TOPIC/NUMBER.
+// `timestamp` is the last Kafka timestamp or the watermark of `partition`, which is TOPIC/NUMBER.
 management::HealthIssue timestamps_in_seconds_issue(const config::Source& source,
                                                     const std::string& partition, std::int64_t timestamp);
 management::HealthIssue alignment_stuck_issue(const config::Source& source,

@@ -49,14 +49,17 @@ void check_bad_times(WatermarkRound& round, const config::Source& source,
   warn_if_recent(status.future_total, future_records_issue(status));
 }
 
-// If all timestamps are in seconds, no record is late and the watermark advances, but it stays in 1970.
+// If all times are in seconds, no record is late and the watermark advances, but it stays in 1970.
 void check_timestamp_unit(WatermarkRound& round, const config::Source& source) {
   const std::chrono::milliseconds unix_now(process::unix_ms());
   for (const LagMonitor::PartitionReport& report : round.partitions) {
+    if (report.source != source.name || !report.is_read_here) continue;
     const std::int64_t timestamp = report.counters->last_timestamp;
-    if (report.source != source.name || !report.is_read_here || !is_in_seconds(timestamp, unix_now)) continue;
+    const std::int64_t watermark_ms = report.counters->watermark_ms;
+    const std::int64_t time = is_in_seconds(timestamp, unix_now) ? timestamp : watermark_ms;
+    if (!is_in_seconds(time, unix_now)) continue;
     const std::string partition = fmt::format("{}/{}", report.topic, report.partition);
-    return round.findings.warnings.push_back(timestamps_in_seconds_issue(source, partition, timestamp));
+    return round.findings.warnings.push_back(timestamps_in_seconds_issue(source, partition, time));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "host/api/body_codec.hpp"
 #include "host/api/json_codec.hpp"
+#include "host/api/json_text.hpp"
 #include "host/engine/entities/blocking_turn.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/last_turn.hpp"
@@ -34,6 +35,17 @@ std::optional<Encoded> describe_row(const modules::EntityType& type, std::string
       type.behaviour.describe_row({to_bytes(key), to_bytes(value)}, json.abi()) != SHOAL_STATUS_OK)
     return std::nullopt;
   return as_json(json.text());
+}
+
+// Returns an empty string if the type reads the row, or cannot tell.
+std::string why_unreadable(const modules::EntityType& type, std::string_view key, std::string_view value) {
+  if (!type.behaviour.describes_rows()) return "";
+  const std::optional<Encoded> json = describe_row(type, key, value);
+  if (!json) return "its `describe_row` has failed";
+  const auto members = management::json_members(json->bytes);
+  if (!members) return members.error().message;
+  const auto found = std::ranges::find(members.value(), "error", &management::JsonMember::name);
+  return found == members.value().end() ? "" : std::string(found->value);
 }
 
 Effect row_effect(const modules::EntityType& type, std::string_view key, std::string_view value) {
@@ -179,6 +191,9 @@ Result<Observation> EntityRun::load(const modules::EntityType& running) {
   observe_changes(turn_->changes(), seen);
   if (entity_.alarm_ms >= 0) reminders_.apply(entity_.id, {lanes::alarm_name, entity_.alarm_ms, ""});
   for (const auto& [key, value] : entity_.rows) {
+    if (const std::string why = why_unreadable(type_, key, value);
+        !why.empty() && why_unreadable(running, key, value).empty())
+      return error(ErrorCode::failed, "it cannot read a stored row: {}", why);
     rows_.put(entity_.id, key, value);
     seen["row"].push_back(row_effect(type_, key, value));
   }
@@ -210,9 +225,11 @@ Result<Observation> EntityRun::revert(const modules::EntityType& running) {
   Observation seen;
   for (const lanes::Row* row = rows_.seek(entity_.id, {}, SHOAL_SEEK_AT_OR_AFTER); row != nullptr;
        row = rows_.seek(entity_.id, row->key(), SHOAL_SEEK_AFTER)) {
-    const bool was_sampled = std::ranges::binary_search(entity_.rows, row->key(), std::less<>(),
-                                                        &KeysAndValues::value_type::first);
-    if (was_sampled && running.behaviour.describes_rows() && !describe_row(running, row->key(), row->value()))
+    const auto sampled =
+        std::ranges::lower_bound(entity_.rows, row->key(), std::less<>(), &KeysAndValues::value_type::first);
+    if (sampled != entity_.rows.end() && sampled->first == row->key() &&
+        !why_unreadable(running, row->key(), row->value()).empty() &&
+        why_unreadable(running, sampled->first, sampled->second).empty())
       return error(ErrorCode::failed, "the running version cannot read a row that was changed");
   }
   if (!running.behaviour.keeps_state() || !(is_active_ || saved_)) return seen;

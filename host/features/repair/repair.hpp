@@ -15,6 +15,8 @@ void add_parking(HostParts& host);
 void add_edits(HostParts& host, const management::DescribeType& describe_type);
 // Closes a type's circuit breakers on this host, and ends its suspension after repeated crashes.
 void add_resume(HostParts& host, lanes::CrashBoard& crashes);
+// Reports and deletes the rows of collections that a module no longer declares.
+void add_orphaned_rows(HostParts& host);
 // Lists and skips blockages (see host/features/repair/skipping.md). It gives the issues about them the
 // command that skips them, so it must follow the features that report those.
 void add_blockages(HostParts& host, const LetterParts& letters);

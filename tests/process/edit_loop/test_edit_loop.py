@@ -35,6 +35,7 @@ class EditLoop(unittest.TestCase):
         self.start()
         self.loop.add(2)
         self.assertEqual({"count": 2}, self.loop.ask())
+        self.check_the_output_and_the_debug_information()
         self.check_a_second_command_is_refused()
         self.check_new_code()
         self.check_a_saved_data_file()
@@ -44,14 +45,20 @@ class EditLoop(unittest.TestCase):
         self.check_a_crash()
         self.check_reset()
 
+    def check_the_output_and_the_debug_information(self):
+        self.assertNotIn(" info ", self.loop.log.read_text(errors="replace"))
+        words = ["readelf", "--debug-dump=info", self.loop.project / "build" / "dev" / "counter.so"]
+        self.assertIn(b"DW_TAG_formal_parameter", subprocess.check_output(words))
+
     def check_a_second_command_is_refused(self):
         done = subprocess.run(self.loop.command(), env=self.loop.environment, capture_output=True, text=True)
         self.assertEqual(1, done.returncode)
         self.assertIn(f"a host already listens on port {self.loop.port}", done.stderr)
 
     def check_new_code(self):
-        self.loop.edit(("count += add.amount", "count += 10 * add.amount"))
+        self.loop.edit(("+= add.amount", "+= 10 * add.amount"), ("struct Get", "#warning hm\nstruct Get"))
         self.expect(r"^counter: loaded in \d+\.\d s, 1 entities$")
+        self.assertIn("warning: ", self.loop.log.read_text(errors="replace"))
         self.loop.add(1)
         self.assertEqual({"count": 12}, self.loop.ask())
 
@@ -98,7 +105,8 @@ class EditLoop(unittest.TestCase):
         with self.assertRaises(ConnectionRefusedError):
             self.loop.ask()
         self.loop.edit((" __builtin_trap();", ""), ("int adds = 7;", 'std::string adds = "none";'))
-        self.start("--reset")
+        self.start("--reset", "--host-log")
+        self.assertIn(" info ", self.loop.log.read_text(errors="replace"))
         self.assertEqual({"count": 0, "adds": "none"}, self.loop.ask())
 
 

@@ -18,6 +18,8 @@ struct Ailments {
   sharding::Stall shards_wait_for = sharding::Stall::none;  // applies to every shard on the host
   std::optional<ShardKey> hanging{};     // this shard's turn hangs a lane, if the shard is on the host
   std::optional<ShardKey> unopenable{};  // this shard fails to open on the host
+  bool calls_hang = false;  // type 0 is blocking, and a turn hangs in each of its shards on the host
+  bool crashes = false;     // the host offers its types as suspended
 };
 
 class Symptoms {
@@ -26,6 +28,7 @@ class Symptoms {
 
  private:
   std::map<std::pair<sharding::Stall, std::optional<ShardKey>>, std::int64_t> since_ms_;
+  bool has_pool_ = false;
 };
 
 }  // namespace shoal::sim::shards

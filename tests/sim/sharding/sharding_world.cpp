@@ -55,6 +55,7 @@ void ShardingWorld::offer(std::size_t node, std::size_t types) {
   for (std::uint32_t type = 0; type < std::min(types, setup_.types.size()); ++type) {
     offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
     if (setup_.types[type].has_log()) offers.back().standbys = setup_.standbys;
+    offers.back().is_suspended = host.machine.ailments.crashes;
     if (companion_ != nullptr) companion_->amend(node, offers.back());
   }
   const Result<void> offered = host.sharding->offer(std::move(offers));

@@ -156,6 +156,44 @@ Outcome a_turn_hangs_its_lane(std::uint64_t seed, ShardingBug bug) {
   return ward.heal();
 }
 
+// A third host returns, and should get shards of the other two.
+template <Journal journal>
+Outcome a_move_meets_a_hanging_call(std::uint64_t seed, ShardingBug bug) {
+  Ward ward(setup_of(3, journal, seed, bug));
+  const auto plain_shards = [&](std::size_t node) {
+    return std::ranges::count_if(ward.hosts.shards(node), [](const auto& each) {
+      return each.first.type != Ward::logged && each.second.is_open && !each.second.is_closing;
+    });
+  };
+  ward.hosts.offer(2, 0);
+  ward.world.run_for(10'000);
+  ward.hosts.expect(plain_shards(0) + plain_shards(1) == 12, "two hosts have all shards");
+  ward.ailments(0).calls_hang = ward.ailments(1).calls_hang = true;
+  ward.world.run_for(1'000 + static_cast<std::int64_t>(seed % 8) * 1'000);
+  ward.hosts.offer(2, ward.hosts.setup().types.size());
+  ward.hosts.expect(!ward.world.run_until(60'000, [&] { return plain_shards(0) + plain_shards(1) != 12; }),
+                    "no shard with a hanging call closes");
+  for (const sharding::Home& home : ward.hosts.sharding(0).table().find(sharding::TypeNumber{0})->homes)
+    ward.hosts.expect(!home.former.exists(), "every move has been called off");
+  ward.ailments(0) = ward.ailments(1) = {};
+  ward.world.run_for(ward.hosts.setup().sharding.cooldown_ms);
+  return ward.heal();
+}
+
+Outcome a_type_keeps_crashing_one_host(std::uint64_t seed, ShardingBug bug) {
+  cluster::activate(cluster::this_build().version_max);
+  Ward ward(setup_of(3, Journal::shared, seed, bug));
+  const std::size_t sick = seed % 3;
+  ward.ailments(sick).crashes = true;
+  ward.hosts.offer_again(sick);
+  ward.world.run_for(10'000);
+  ward.hosts.expect(ward.served_by_others(sick) == 16, "the others take its shards");
+  ward.expect_calm(20'000);
+  ward.ailments(sick) = {};
+  ward.hosts.offer_again(sick);
+  return ward.heal();
+}
+
 Outcome a_shard_fails_to_open(std::uint64_t seed, ShardingBug bug) {
   Ward ward(setup_of(4, Journal::shared, seed, bug));
   const std::size_t sick = seed % 3;
@@ -293,6 +331,9 @@ const std::vector<ShardingScenario>& stall_stories() {
       {"one_host_loses_the_journal", one_host_loses_the_journal},
       {"one_host_keeps_failing_to_fetch", one_host_keeps_failing_to_fetch},
       {"a_turn_hangs_its_lane", a_turn_hangs_its_lane},
+      {"a_move_meets_a_hanging_call_with_a_journal", a_move_meets_a_hanging_call<Journal::shared>},
+      {"a_move_meets_a_hanging_call_without_a_journal", a_move_meets_a_hanging_call<Journal::none>},
+      {"a_type_keeps_crashing_one_host", a_type_keeps_crashing_one_host},
       {"a_shard_fails_to_open", a_shard_fails_to_open},
       {"a_link_stays_broken_with_a_journal", a_link_stays_broken<Journal::shared>},
       {"a_link_stays_broken_without_a_journal", a_link_stays_broken<Journal::none>},

@@ -80,6 +80,15 @@ TEST_F(PlanTest, NewInputBehindAWatermarkNeedsConsent) {
   EXPECT_THAT(consents(connected, timed + sender), ElementsAre("dead-letters"));
 }
 
+TEST_F(PlanTest, OtherIdsForDurableEntitiesNeedConsent) {
+  const std::string keys = "key_format = 'uuid'\n";
+  EXPECT_THAT(consents(durable_type + source_of_a, durable_type + source_of_a + keys),
+              ElementsAre("stored-data"));
+  EXPECT_THAT(consents(durable_type, durable_type + source_of_a + keys), IsEmpty());
+  EXPECT_THAT(consents(plain_type + source_of_a, plain_type + source_of_a + keys),
+              testing::Not(testing::Contains("stored-data")));
+}
+
 TEST_F(PlanTest, FilesAndSettingsNeedANewGeneration) {
   for (const std::string& to : {with_module + "config.fee = 2\n", plain_type + "config.fee = 2\n",
                                 with_module + "sha256 = '" + std::string(64, 'a') + "'\n"}) {

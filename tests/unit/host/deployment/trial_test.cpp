@@ -91,6 +91,27 @@ TEST_F(TrialTest, TheNoteOfARollbackHasBothRatesAndAnExample) {
   EXPECT_FALSE(changes_on({80}, 100));
 }
 
+base::TurnTimes turns_of(std::int64_t duration_ns) {
+  base::TurnTimes times;
+  for (int turn = 0; turn < 30; ++turn) times.add(duration_ns);
+  return times;
+}
+
+TEST_F(TrialTest, APromotionWaitsForASlowCanaryOrAGrowingLag) {
+  const auto obstacle = [this](base::TurnTimes own, base::TurnTimes concurrent, const std::string& lag = "") {
+    Answers answers =
+        answers_with({.turns = 30, .times = own, .old_times = concurrent, .former_times = turns_of(1'000)});
+    answers[0].report->progress.growing_lag = lag;
+    return promotion_obstacle(now_, answers);
+  };
+  base::TurnTimes preempted = turns_of(10'000);
+  preempted.add(500'000'000);
+  EXPECT_EQ(obstacle(preempted, {}), "");
+  EXPECT_THAT(obstacle(turns_of(1'000'000), {}), HasSubstr("ms per turn, against 0.001 ms"));
+  EXPECT_EQ(obstacle(turns_of(1'000'000), turns_of(500'000)), "") << "both versions have become slow";
+  EXPECT_EQ(obstacle(turns_of(1'000), {}, "cars/3"), "the lag of cars/3 is growing");
+}
+
 TEST_F(TrialTest, AnOutageOfBothVersionsIsNoEvidence) { EXPECT_FALSE(changes_on({100, 25, 0, 1'900, 600})); }
 
 TEST_F(TrialTest, ATrialResumesAfterARefusedLoadUnlessItsReleaseIsOneWay) {

@@ -6,6 +6,8 @@
 
 #include <cstdint>
 
+#include "cluster/version.hpp"
+
 namespace shoal::lanes {
 namespace {
 
@@ -39,17 +41,29 @@ TEST(CrashList, AnOlderCopyDoesNotParkAgain) {
   EXPECT_FALSE(list.parks_entity(list.all().front()));
 }
 
+TEST(CrashList, CrashesOfOneMemberSuspendTheTypeOnlyThere) {
+  cluster::activate(2);
+  CrashList list;
+  for (unsigned minute = 1; minute <= 5; ++minute) list.merge(crash_at_minute(minute));
+  EXPECT_EQ(list.suspension(TypeNumber{1}, "f", "host"), Suspension::on_member);
+  EXPECT_EQ(list.suspension(TypeNumber{1}, "f", "second"), Suspension::none);
+  Crash elsewhere = crash_at_minute(6);
+  elsewhere.member = "second";
+  list.merge(elsewhere);
+  EXPECT_EQ(list.suspension(TypeNumber{1}, "f", "third"), Suspension::everywhere);
+}
+
 TEST(CrashList, SuspendsOneFileAfterFiveCrashesInTenMinutes) {
   CrashList list;
   for (const unsigned minute : {0U, 3U, 6U, 9U, 12U}) list.merge(crash_at_minute(minute));
-  EXPECT_FALSE(list.suspends(TypeNumber{1}, "f"));
+  EXPECT_FALSE(list.suspends(TypeNumber{1}, "f", "host"));
   Crash last = crash_at_minute(13);
   list.merge(last);
-  EXPECT_TRUE(list.suspends(TypeNumber{1}, "f"));
-  EXPECT_FALSE(list.suspends(TypeNumber{1}, "other"));
+  EXPECT_TRUE(list.suspends(TypeNumber{1}, "f", "host"));
+  EXPECT_FALSE(list.suspends(TypeNumber{1}, "other", "host"));
   last.verdict = CrashVerdict::rolled_back;
   EXPECT_TRUE(list.merge(last));
-  EXPECT_FALSE(list.suspends(TypeNumber{1}, "f"));
+  EXPECT_FALSE(list.suspends(TypeNumber{1}, "f", "host"));
 }
 
 TEST(CrashList, KeepsWhatPrecedesATruncatedCrash) {

@@ -22,10 +22,10 @@ TEST(CrashMonitorTest, SavesAChangeBeforeItTakesEffect) {
   CrashMonitor monitor(options);
   for (std::uint64_t process = 1; process <= lanes::crashes_to_suspend; ++process)
     monitor.board().merge({.process = process, .file = "hash", .type = type, .entity = "a"});
-  ASSERT_TRUE(after_restart().suspends(type, "hash"));
+  ASSERT_TRUE(after_restart().suspends(type, "hash", ""));
 
   monitor.board().change([type](lanes::CrashList& crashes) { crashes.resume(type); });
-  EXPECT_FALSE(after_restart().suspends(type, "hash"));
+  EXPECT_FALSE(after_restart().suspends(type, "hash", ""));
 }
 
 TEST(CrashMonitorTest, ACrashIsAWarningForAnHour) {

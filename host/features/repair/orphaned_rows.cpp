@@ -1,0 +1,151 @@
+// Reports and deletes orphaned rows: those of a collection that no loaded version of a module declares.
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+
+#include "host/deployment/stored_shapes.hpp"
+#include "host/engine/lane.hpp"
+#include "host/features/repair/lane/row_drops.hpp"
+#include "host/features/repair/repair.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+// Knows which collections the loaded versions of a type declare. A version without shapes may have any.
+class DeclaredCollections {
+ public:
+  explicit DeclaredCollections(const lanes::OpenType& type) : type_(type.name) {
+    const auto rollout = type.rollout->current();
+    may_have_any_ = rollout->old_type == nullptr;
+    for (const auto& version : {rollout->old_type, rollout->second()}) {
+      if (version == nullptr || !version->behaviour.has_rows()) continue;
+      auto shapes = deployment::read_stored_shapes(version->generation->stored_shapes());
+      may_have_any_ = may_have_any_ || !shapes;
+      if (shapes) shapes_.push_back(std::move(*shapes));
+    }
+  }
+
+  bool has(const std::string& collection) const {
+    return may_have_any_ || std::ranges::any_of(shapes_, [&](const deployment::StoredShapes& shapes) {
+             return shapes.find(type_, collection) != nullptr;
+           });
+  }
+
+ private:
+  const std::string type_;
+  std::vector<deployment::StoredShapes> shapes_;
+  bool may_have_any_ = false;
+};
+
+class OrphanMonitor {
+ public:
+  explicit OrphanMonitor(const HostParts& host) : host_(host) {}
+
+  // [control]
+  void poll(Features::Clock::time_point now) {
+    if (now < due_) return;
+    std::unique_lock lock(census_->mutex);
+    if (census_->is_running) return;
+    due_ = now + std::chrono::seconds(2);
+    census_->warnings = warnings_of(census_->counts);
+    census_->is_running = true;
+    lock.unlock();
+    host_.lanes.gather<Count>(&count_rows, [census = census_](const std::vector<Count>& counts) {
+      const std::lock_guard of_lane(census->mutex);
+      census->counts.clear();
+      for (const Count& one : counts) census->counts[one.type][one.rows.name] += one.rows.count;
+      census->is_running = false;
+    });
+  }
+
+  // [any-thread]
+  void add_warnings(HostHealth::Issues& issues) const {
+    const std::lock_guard lock(census_->mutex);
+    issues.insert(issues.end(), census_->warnings.begin(), census_->warnings.end());
+  }
+
+ private:
+  struct Count {
+    std::string type;
+    lanes::Rows::Collection rows;
+  };
+  using Counts = std::map<std::string, std::map<std::string, std::size_t>>;  // by type and collection
+  struct Census {
+    std::mutex mutex;
+    bool is_running = false;
+    Counts counts;
+    HostHealth::Issues warnings;
+  };
+
+  static std::vector<Count> count_rows(lanes::Lane& lane) {
+    std::vector<Count> counts;
+    lane.core().ctx.shards.for_each([&](lanes::Shard& shard) {
+      if (!shard.is_durable() || !shard.is_open()) return;
+      for (const lanes::Rows::Collection& rows : shard.journal()->rows().collections()) {
+        if (rows.count > 0) counts.push_back({shard.type().name, rows});
+      }
+    });
+    return counts;
+  }
+
+  HostHealth::Issues warnings_of(const Counts& counts) const {
+    HostHealth::Issues warnings;
+    for (const auto& [name, collections] : counts) {
+      const auto type = host_.types.find(name);
+      if (type == nullptr) continue;
+      const DeclaredCollections declared(*type);
+      for (const auto& [collection, count] : collections) {
+        if (declared.has(collection)) continue;
+        warnings.push_back(
+            {.code = "orphaned_rows",
+             .message = fmt::format("type {} has rows that it no longer uses", name),
+             .cause = fmt::format(
+                 "this host has {} rows of the collection '{}', which the module no longer declares", count,
+                 collection),
+             .command = fmt::format("shoal type drop-rows {} {}", name, collection),
+             .type = name});
+      }
+    }
+    return warnings;
+  }
+
+  const HostParts& host_;
+  Features::Clock::time_point due_;
+  const std::shared_ptr<Census> census_ = std::make_shared<Census>();
+};
+
+Result<management::DroppingRows> drop_rows(const HostParts& host, const management::DropRows& request) {
+  if (!host.types.known(request.type)) return host.shards.why_not_open(request.type);
+  if (const auto type = host.types.find(request.type)) {
+    const std::uint64_t rollout = type->rollout->number();
+    if (DeclaredCollections(*type).has(request.collection)) {
+      return error(ErrorCode::refused,
+                   "a loaded version of type {} may use the collection '{}': load a version without it, and "
+                   "wait for the end of its trial",
+                   request.type, request.collection);
+    }
+    spdlog::info("type {}: deleting the rows of the collection '{}'", request.type, request.collection);
+    host.lanes.on_each_lane(
+        [number = type->number, collection = request.collection, rollout](lanes::Lane& lane) {
+          lane.part<lanes::RowDrops>().add(number, collection, rollout);
+        });
+  }
+  return management::DroppingRows{request.type};
+}
+
+}  // namespace
+
+void add_orphaned_rows(HostParts& host) {
+  auto& monitor = host.features.make<OrphanMonitor>(host);
+  host.features.on_poll(std::bind_front(&OrphanMonitor::poll, &monitor));
+  host.health.add_warnings(std::bind_front(&OrphanMonitor::add_warnings, &monitor));
+  host.routes.begin_section(management::Section::types);
+  host.routes.add(management::endpoints::drop_rows, std::bind_front(drop_rows, std::cref(host)));
+}
+
+}  // namespace shoal::control

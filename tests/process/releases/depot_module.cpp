@@ -1,0 +1,133 @@
+// The module "depot". Its type "depot" keeps stock in rows. Version 2 makes their key a string. Version 3 has
+// another collection instead, and can be neither unmapped nor mapped often.
+//
+// The type "clerk" counts, and "caller" blocks while the file `path` of its message exists. Their settings:
+//   delay_ms   how long a clerk's turn takes
+//   aborts     a clerk's turn aborts
+//   obituary   a file to which a clerk's static and thread-local variables add a line when they are destroyed
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdint>
+#include <cstdlib>
+#include <fstream>
+#include <string>
+
+#include "shoal/json.hpp"
+#include "shoal/rows.hpp"
+#include "shoal/shoal.hpp"
+
+namespace {
+
+struct Delivery {
+  std::int64_t articles = 1;
+  std::int64_t amount = 0;
+  SHOAL_FIELDS(Delivery, articles, amount)
+};
+
+struct Depot {
+#if DEPOT_VERSION == 2
+  static std::string key_of(std::int64_t article) { return std::to_string(article); }
+#else
+  static std::int64_t key_of(std::int64_t article) { return article; }
+#endif
+  shoal::Map<decltype(key_of(0)), std::int64_t> stock{DEPOT_VERSION == 3 ? "goods" : "stock"};
+  shoal::Deque<std::int64_t> deliveries{"deliveries"};
+  SHOAL_FIELDS(Depot, stock, deliveries)
+
+  // Replies with the pieces of the last article, and the number of deliveries.
+  std::pair<std::int64_t, std::size_t> on(shoal::Context& ctx, const Delivery& delivery) {
+    std::int64_t last = 0;
+    for (std::int64_t article = 0; article < delivery.articles; ++article)
+      last = stock.update(ctx, key_of(article), [&](std::int64_t& pieces) { pieces += delivery.amount; });
+    deliveries.push_back(ctx, delivery.amount);
+    return {last, deliveries.size(ctx)};
+  }
+};
+
+struct Mortal {
+  ~Mortal() {
+    std::ofstream(obituary, std::ios::app) << name << '\n';
+    if (*name != 's') return;
+    thread_local const std::string latecomer = obituary;  // constructed while the module is being unmapped
+  }
+
+  std::string obituary;
+  const char* name;
+};
+
+struct Count {};
+
+struct Clerk {
+  struct Settings {
+    int delay_ms = 0;
+    bool aborts = false;
+    std::string obituary;
+    SHOAL_FIELDS(Settings, delay_ms, aborts, obituary)
+    SHOAL_DEFAULTED(Settings, delay_ms, aborts, obituary)
+  };
+  static Settings configure(const shoal::Config& config) {
+    return shoal::decode<Settings>(shoal::json, config.json());
+  }
+
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Clerk, count)
+
+  std::int64_t on(shoal::Context& ctx, const Count&) {
+    const auto& settings = ctx.settings<Settings>();
+    if (settings.aborts) std::abort();
+    if (settings.delay_ms > 0) ::poll(nullptr, 0, settings.delay_ms);
+    if (!settings.obituary.empty()) {
+      static const Mortal of_process{settings.obituary, "static"};
+      thread_local const Mortal of_thread{settings.obituary, "thread_local"};
+    }
+#if DEPOT_VERSION == 3
+    [[gnu::tls_model("initial-exec")]] static thread_local volatile char scarce[200];
+    if (scarce[count % 200] != 0) std::signal(SIGURG, SIG_IGN);
+#endif
+    return ++count;
+  }
+};
+
+// Its message "count" changes the state without an event.
+struct Ledger {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Ledger, count)
+
+  std::int64_t on(shoal::Context&, const Count&) { return ++count; }
+  std::int64_t on(shoal::Context& ctx, const Delivery& delivery) {
+    ctx.persist(delivery);
+    return count;
+  }
+  void apply(const Delivery& delivery) { count += delivery.amount; }
+};
+
+struct Call {
+  std::string path;
+  SHOAL_FIELDS(Call, path)
+};
+
+struct Caller {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Caller, count)
+
+  std::int64_t on(shoal::Context&, const Call& call) {
+    if (!call.path.empty()) std::ofstream(call.path + ".reached") << count;
+    while (::access(call.path.c_str(), F_OK) == 0) ::poll(nullptr, 0, 10);
+    return ++count;
+  }
+};
+
+constexpr char depot_version[] = {'0' + DEPOT_VERSION, '\0'};
+
+}  // namespace
+
+SHOAL_MODULE("depot", depot_version, shoal::entity<Depot>("depot").on<Delivery>("deliver", shoal::json),
+             shoal::entity<Clerk>("clerk").on<Count>("count", shoal::json),
+             shoal::entity<Ledger>("ledger")
+                 .on<Count>("count", shoal::json)
+                 .on<Delivery>("deliver", shoal::json)
+                 .event<Delivery>("delivered", shoal::json),
+             shoal::entity<Caller>("caller").on<Call>("call", shoal::json).blocking())
