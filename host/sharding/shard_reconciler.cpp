@@ -106,7 +106,10 @@ Result<void> ShardReconciler::receive_section(cluster::Uid from, std::string_vie
 
 void ShardReconciler::step(sharding::Now now) {
   if (types_.offer(*options_.lanes, sharding_)) owes_homes_ = true;
+  const std::uint64_t revision = sharding_.region().revision();
   shards_.answer(sharding_.region(), now.ms);
+  // A shard that has just opened is observed before it can close, or a move would not wait for its pool.
+  if (sharding_.region().revision() != revision) next_observation_ms_ = now.ms;
   if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_, now.ms);
   sharding_.readers().sample(now.ms, [this](sharding::ShardKey key) { return readers_.progress_of(key); });
