@@ -9,6 +9,7 @@
 
 namespace shoal::detail {
 
+// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the check misses that the class is final
 class JsonWriter;
 
 struct AnyValue {
