@@ -73,7 +73,8 @@ class ProjectCase(SecureCase):
         project = self.folder / run.pop()
         host = self.enterContext(Host({}))
         host.command = lambda: [self.program, *run, project]
-        environment |= {"SHOAL_NODE__MANAGEMENT_PORT": str(host.port), "CXXFLAGS": "-Wall -Wextra -Werror"}
+        flags = "-Wall -Wextra -Werror -Wno-sequence-point"  # as sdk/turns.md advises for wide structs
+        environment |= {"SHOAL_NODE__MANAGEMENT_PORT": str(host.port), "CXXFLAGS": flags}
         with mock.patch.dict(os.environ, environment):
             host.start()
         self.addCleanup(host.stop)
