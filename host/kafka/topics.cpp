@@ -32,6 +32,11 @@ Error topic_error(rd_kafka_resp_err_t code, const std::string& topic, std::strin
   return broker_error(code, fmt::format("topic {}", topic), detail);
 }
 
+// librdkafka caches that a partition is unknown or has no leader, and does not ask again for many minutes.
+bool may_be_stale(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION || code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE;
+}
+
 Error no_bounds(const std::string& topic) {
   return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, topic,
                      "the broker did not return the start or end offset");
@@ -91,6 +96,7 @@ struct TopicClient::State {
   Result<std::vector<GroupOffset>> fetch_committed(const std::string& group,
                                                    std::span<const TopicPartition> partitions, int timeout_ms,
                                                    const std::string& isolation = "read_committed") const;
+  bool refresh(const std::set<std::string>& topics, const Deadline& deadline) const;
   Result<std::vector<std::optional<Offset>>> listed(std::span<const TopicPartition> partitions,
                                                     std::span<const std::int64_t> times_ms,
                                                     const Deadline& deadline) const;
@@ -281,6 +287,14 @@ Result<std::vector<GroupOffset>> TopicClient::State::fetch_committed(
   return offsets;
 }
 
+// Fetches the metadata of the topics again. Returns whether a request for them is worth retrying.
+bool TopicClient::State::refresh(const std::set<std::string>& topics, const Deadline& deadline) const {
+  for (const std::string& topic : topics) {
+    if (!journal::fetch_metadata(client.get(), MetadataScope::one_topic, topic, deadline)) return false;
+  }
+  return !topics.empty() && !deadline.passed();
+}
+
 // Returns the offset of each partition's first record at or after its timestamp, or nullopt if there is no
 // such record. One request is sent per broker. The timestamps -2 and -1 select the start and the end of the
 // log.
@@ -289,14 +303,18 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
     const Deadline& deadline) const {
   std::vector<std::optional<Offset>> offsets;
   if (partitions.empty()) return offsets;
-  const PartitionListHandle asked = list_of(partitions);
-  for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
-  const auto code = rd_kafka_offsets_for_times(client.get(), asked.get(), deadline.left_ms());
-  // librdkafka caches that a partition has no leader, and does not ask again for many minutes.
-  if (code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION) {
-    static_cast<void>(
-        journal::fetch_metadata(client.get(), MetadataScope::one_topic, partitions.front().topic, deadline));
+  PartitionListHandle asked;
+  const auto ask = [&] {
+    asked = list_of(partitions);
+    for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
+    return rd_kafka_offsets_for_times(client.get(), asked.get(), deadline.left_ms());
+  };
+  auto code = ask();
+  std::set<std::string> stale;
+  for (const auto& entry : std::span(asked->elems, partitions.size())) {
+    if (may_be_stale(code) || may_be_stale(entry.err)) stale.insert(entry.topic);
   }
+  if (refresh(stale, deadline)) code = ask();
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     return failure(code, fmt::format("topic {}: listing its offsets", partitions.front().topic));
   }
@@ -313,10 +331,14 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
 
 Result<Watermarks> TopicClient::watermarks(const std::string& topic, Partition partition,
                                            milliseconds timeout) {
+  const Deadline deadline(timeout);
   Watermarks marks;
-  const auto code =
-      rd_kafka_query_watermark_offsets(state_->client.get(), topic.c_str(), partition.value, &marks.low.value,
-                                       &marks.high.value, static_cast<int>(timeout.count()));
+  const auto ask = [&] {
+    return rd_kafka_query_watermark_offsets(state_->client.get(), topic.c_str(), partition.value,
+                                            &marks.low.value, &marks.high.value, deadline.left_ms());
+  };
+  auto code = ask();
+  if (may_be_stale(code) && state_->refresh({topic}, deadline)) code = ask();
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return marks;
   return state_->failure(code, fmt::format("topic {} partition {}", topic, partition.value));
 }

@@ -239,6 +239,14 @@ class HeldWatermarks(HostCase):
         self.wait_free()
         self.wait(lambda: "timestamps_in_seconds" not in str(why(self.host)["issues"]), "the warning ends")
 
+    def test_partitions_become_idle_after_their_topic_has_grown(self):
+        self.start("grown", idle_after="1s")
+        self.advance()
+        self.wait_source(idle_partitions=PARTITIONS)
+        topics.add_partitions(self.bootstrap, self.topic, PARTITIONS + 2)
+        self.produce(self.topic, [(KEYS[0], json.dumps({"time_ms": self.now_ms, "verb": ""}), PARTITIONS)])
+        self.wait_source(idle_partitions=PARTITIONS + 2)
+
     def test_a_partition_that_alignment_pauses_is_not_late(self):
         self.start("dense", idle_after="1h")
         self.advance()
