@@ -44,7 +44,7 @@ void add_type_drop_rows(const Command& command) {
   const Client& client = add_client(command);
   command.action([&]() -> Exit {
     if (!arguments.is_confirmed)
-      return error(ErrorCode::failed, "nothing was deleted: add --yes to delete these rows for good");
+      return error(ErrorCode::failed, "nothing was deleted: add --yes to delete these rows permanently");
     SHOAL_TRY(reply, client.call(endpoints::drop_rows, arguments.request));
     std::cout << client.in_format({"deleting: `shoal why` counts the rows that are left\n"}, reply.json).page;
     const std::string missing = unanswered_text(reply.value.unanswered);

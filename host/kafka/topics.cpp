@@ -183,7 +183,6 @@ Result<void> TopicClient::State::create_on_first_use(const std::string& topic, c
   return wait_until_seen(topic, deadline);
 }
 
-// The brokers learn of a new topic a moment after it was created.
 Result<void> TopicClient::State::wait_until_seen(const std::string& topic, const Deadline& deadline) {
   for (;;) {
     const auto exists = count(topic, deadline);
@@ -296,8 +295,7 @@ bool TopicClient::State::refresh(const std::set<std::string>& topics, const Dead
 }
 
 // Returns the offset of each partition's first record at or after its timestamp, or nullopt if there is no
-// such record. One request is sent per broker. The timestamps -2 and -1 select the start and the end of the
-// log.
+// such record. One request is sent per broker. The timestamps -2 and -1 select the log's start and end.
 Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
     std::span<const TopicPartition> partitions, std::span<const std::int64_t> times_ms,
     const Deadline& deadline) const {
@@ -392,8 +390,7 @@ Result<std::vector<std::optional<Offset>>> TopicClient::first_since(const std::s
   return state_->listed(partitions, times_ms, Deadline(timeout));
 }
 
-// The end offset is fetched before the timestamp lookup, so that a record written in between is read, not
-// skipped.
+// The end offset is fetched before the timestamp lookup, so that a record written in between is not skipped.
 Result<std::vector<Offset>> TopicClient::State::without_commit(const StartQuestion& question,
                                                                std::span<const TopicPartition> partitions,
                                                                const Deadline& deadline) const {
