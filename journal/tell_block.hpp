@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "journal/event_time.hpp"
 #include "journal/fields.hpp"
 #include "journal/ids.hpp"
 
@@ -20,6 +21,7 @@ struct StoredTell {
   std::string_view traceparent{};
   std::string_view request_id{};
   std::int64_t event_time_ms = -1;
+  Behind behind{};
   friend bool operator==(const StoredTell&, const StoredTell&) = default;
 };
 
@@ -42,7 +44,7 @@ void put_tell(Sink& sink, const StoredTell& tell) {
   put_text(sink, tell.sender_id);
   put_text(sink, tell.traceparent);
   put_text(sink, tell.request_id);
-  put_signed(sink, tell.event_time_ms);
+  put_event_time(sink, tell.event_time_ms, tell.behind);
 }
 
 inline StoredTell read_tell(FieldReader& reader) {
@@ -54,7 +56,7 @@ inline StoredTell read_tell(FieldReader& reader) {
   tell.sender_id = reader.text();
   tell.traceparent = reader.text();
   tell.request_id = reader.text();
-  tell.event_time_ms = reader.signed_number();
+  tell.event_time_ms = read_event_time(reader, tell.behind);
   return tell;
 }
 

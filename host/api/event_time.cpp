@@ -96,7 +96,9 @@ void describe(Fields& fields, SourceTimeStatus& source) {
   fields.add("disorder_max_ms", source.disorder_max_ms, disorder);
   fields.add_metric_only(in_seconds(source.disorder_max_ms), disorder)
       .gauge("shoal_source_disorder_max_seconds");
-  fields.add("late_total", source.late_total, "Records whose time was below the watermark.")
+  fields
+      .add("late_total", source.late_total,
+           "Records whose time was below the watermark, even if an open window has taken them.")
       .counter("shoal_source_late_records_total");
   fields.add("no_time_total", source.no_time_total, "Records with a missing or negative time.")
       .counter("shoal_source_no_time_records_total");

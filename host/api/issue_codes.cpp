@@ -60,7 +60,7 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "alignment_stuck", .next_step = "remove what holds that watermark"},
     {.code = "late_records",
      .next_step =
-         "raise the source's lateness to the disorder, or its idle_after if a producer was down; the "
+         "raise the source's lateness to its disorder, or its idle_after if a producer was down; the "
          "late records are dead letters",
      .command = "shoal dead-letters --type {type} --reason late"},
     {.code = "no_time_records",
@@ -73,6 +73,12 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "timestamps_in_seconds",
      .next_step = "let the producer write its timestamps and event times in milliseconds"},
     // Entities and modules.
+    {.code = "records_reordered",
+     .cause =
+         "their keys have been in several partitions, and newer records ran first, so states may be stale",
+     .next_step = "rebuild the type with shards = 1, which runs all records in timestamp order, and then "
+                  "reshard it; or "
+                  "let its handler ignore older records, and process them again"},
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",
      .command = "shoal status"},
@@ -257,6 +263,9 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "record_misplaced",
      .message = "type {type}: a partition on this host has stopped before a misplaced record",
      .next_step = "apply the change that the issue source_blocked names; if it is a stray record, skip it"},
+    {.code = "probe_failed",
+     .next_step = "check the brokers; meanwhile the lag may be stale, no partition becomes idle, and no "
+                  "entity expires"},
     {.code = "future_timestamp",
      .message = "type {type}: forwarded records wait behind a timestamp that lies in the future",
      .next_step = "correct the producer's clock; if order does not matter, apply types.{type}.source_order = "

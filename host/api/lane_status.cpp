@@ -86,6 +86,10 @@ void describe(Fields& fields, TypeStatus& type) {
       .add("gate_waits_total", type.gate_waits_total,
            "How often forwarded records had to wait for older records of the receiving shard.")
       .counter("shoal_type_gate_waits_total");
+  fields
+      .add("reordered_total", type.reordered_total,
+           "Records that ran after a newer one of their key from another partition, in a sample of the keys.")
+      .counter("shoal_type_reordered_records_total");
   fields.add("rows", type.rows, "The rows of its entities.").gauge("shoal_type_rows");
   fields
       .add("row_memory_bytes", type.row_memory_bytes,

@@ -64,6 +64,7 @@ struct TypeStatus {
   std::optional<RetryingAsksStatus> retrying_asks{};
   std::uint64_t expired_total = 0;
   std::uint64_t gate_waits_total = 0;
+  std::uint64_t reordered_total = 0;
   std::uint64_t open_breakers = 0;
   std::uint64_t breaker_trips_total = 0;
   std::uint64_t rows = 0;

@@ -179,10 +179,10 @@ class Planner {
     const auto differs = [&](const char* key) { return value_of(type, key) != value_of(next, key); };
     const auto refuse_key = [&](const char* key, const std::string& value) {
       const std::string remedy = value.empty() ? "remove the key" : fmt::format("set {} = {}", key, value);
-      refuse(
-          fmt::format("types.{}.{} cannot change, because it decides which shard's log has an entity's "
-                      "state: {}, or use a new type",
-                      next.name, key, remedy));
+      refuse(fmt::format(
+          "types.{}.{} cannot change, because it decides which shard's log has an entity's "
+          "state: {}, or reshard the type by an export and an import (docs/operations/resharding.md)",
+          next.name, key, remedy));
     };
     for (const char* key : {"workers", "id_separator"}) {
       if (differs(key)) refuse_key(key, value_of(type, key));

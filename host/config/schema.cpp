@@ -726,7 +726,8 @@ constexpr std::array all_keys = {
         .max = 65'536,
         .unit = "shards",
         .store = to_type<&EntityType::shards>,
-        .doc = "The number of shards, which a durable type cannot change. Without a source it is 64, or 8 if "
+        .doc = "The number of shards, which a durable type changes only by an import. Without a source it is "
+               "64, or 8 if "
                "replicated."},
     Key{.section = "types",
         .name = "workers",
@@ -1112,7 +1113,8 @@ constexpr std::array all_keys = {
         .literal = "\"refuse\"",
         .choices = late_records_answers,
         .store = store_in<&Target::source, &Source::time, &SourceTime::late_records>,
-        .doc = "What happens to a record that is further behind than lateness allows."},
+        .doc = "What happens to a record that is further behind than lateness allows, and whose windows have "
+               "closed."},
     Key{.section = "sources",
         .name = "dead_letter_topic",
         .default_rule = Default::absent,

@@ -130,6 +130,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     replicas/replica_follower.cpp
     replicas/replica_table.cpp
     shard_log/checkpoint.cpp
+    shard_log/checkpoint_items.cpp
     shard_log/commit_pacer.cpp
     shard_log/continuous_replay.cpp
     shard_log/crash_log.cpp

@@ -55,6 +55,7 @@ inline shoal_record record_of(rd_kafka_message_t* message, std::size_t topic_siz
       0,
       SHOAL_TIMING_NONE,
       0,
+      0,
   };
 }
 

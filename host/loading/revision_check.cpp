@@ -68,8 +68,13 @@ std::string new_type_text(const config::Config& config, const std::string& name,
   const std::string shards = is_fed && !settings.shards && !settings.workers
                                  ? "a shard per partition"
                                  : fmt::format("{} shard{}", count, count == 1 ? "" : "s");
+  const std::string detected = fmt::format(
+      "the partitioner of its topics, or murmur2 (Java's) if they are empty: for librdkafka's producers, "
+      "such as "
+      "kcat, set types.{}.partitioner = \"crc32\"",
+      name);
   const std::string partitioner = settings.partitioner != "auto" ? "partitioner " + settings.partitioner
-                                  : is_fed                       ? "the partitioner of its topics"
+                                  : is_fed                       ? detected
                                                                  : "partitioner murmur2";
   const std::string layout =
       settings.has_workers() ? shards + " with one worker each" : shards + " and " + partitioner;

@@ -91,8 +91,11 @@ void read_pipeline(const config::Config& config, const std::string& type, lanes:
   if (!policy.is_timed) return;
   for (const std::string& name : settings_of(config, type).upstream)
     policy.upstream.push_back(journal::type_number(log_name_of(config, name)));
-  for (const std::string& name : pipeline_of(config, type).types)
+  for (const std::string& name : pipeline_of(config, type).types) {
     policy.pipeline.push_back(journal::type_number(log_name_of(config, name)));
+    if (std::ranges::count(settings_of(config, name).upstream, type) > 0)
+      policy.downstream.push_back(policy.pipeline.back());
+  }
   policy.may_forward = std::ranges::any_of(config.sources, [&](const config::Source& source) {
     return source.type == type && misplaced_records_of(config, source) == config::MisplacedRecords::forward;
   });

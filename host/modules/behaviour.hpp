@@ -80,6 +80,7 @@ class Behaviour {
   bool takes_alarms() const { return table_.on_alarm != nullptr; }
   bool takes_stops() const { return table_.on_stop != nullptr; }
   bool describes() const { return table_.describe != nullptr; }
+  bool judges_lateness() const { return (table_.flags & SHOAL_ENTITY_TYPE_JUDGES_LATENESS) != 0; }
   bool has_rows() const { return (table_.flags & SHOAL_ENTITY_TYPE_ROWS) != 0; }
   bool describes_rows() const { return table_.describe_row != nullptr; }
   // Whether the type has all that an operator's change of a state, or of a row, needs.

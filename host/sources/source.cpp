@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/config/source_keys.hpp"
 #include "host/engine/lane.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
@@ -59,13 +60,13 @@ std::shared_ptr<const config::Config> Source::config_in_effect() const {
 
 std::string Source::why_forwarding() const {
   if (!type || !forwards()) return "";
+  const std::string remedy = "; to align them, reshard the type (docs/operations/resharding.md)";
   if (std::string why = why_scattered(*snapshot, *config, counts, type->shard_count); !why.empty())
-    return why;
+    return why_keys_scatter(*snapshot, *config).empty() ? why + remedy : why;
   if (std::ranges::none_of(partitions, [](const auto& plan) { return plan.counters->forwarded > 0; }))
     return "";
-  return "a producer uses another partitioner than the type, or wrote them before partitions were added; "
-         "newer records of their keys may overtake those, unless a type is created with the topic's former "
-         "partition count as its shards";
+  return "a producer uses another partitioner than the type, or wrote them before partitions were added" +
+         remedy;
 }
 
 void Source::set_state(State new_state, std::string new_reason) {

@@ -91,10 +91,13 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   const std::int64_t began_ms = lanes::wall_clock_ns() / lanes::ns_per_ms;
   const auto ends = topics.ends(asked, options_.request_timeout);
   std::vector<std::optional<Offset>> uncommitted(asked.size());
+  std::string failure = ends ? "" : ends.error().message;
   if (ends && options_.source->time.idle_after_ms) {
-    if (auto found = topics.uncommitted_ends(asked, options_.request_timeout))
-      uncommitted = std::move(found).value();
+    auto found = topics.uncommitted_ends(asked, options_.request_timeout);
+    if (!found) failure = found.error().message;
+    if (found) uncommitted = std::move(found).value();
   }
+  note_failure(probe_, std::move(failure), Clock::now());
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     partitions[i].counters->probed_end =
         ends ? ends.value()[i].value_or(Offset{lanes::unknown_offset}).value : lanes::unanswered_offset;
@@ -255,15 +258,21 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
 }
 
 void SourceProgress::searched_topics(std::string issue, Clock::time_point now) {
+  if (issue.empty()) set(&SourceProgress::topics_, "");
+  note_failure(search_, std::move(issue), now);
+}
+
+// An empty reason ends the failure.
+void SourceProgress::note_failure(std::optional<Failure>& failure, std::string reason,
+                                  Clock::time_point now) {
   const std::lock_guard lock(mutex_);
-  if (issue.empty()) {
-    search_.reset();
-    topics_.clear();
-  } else if (search_) {
-    search_->reason = std::move(issue);
-  } else {
-    search_ = Failure{now, {}, std::move(issue)};
-  }
+  if (reason.empty()) return failure.reset();
+  failure = Failure{failure ? failure->since : now, {}, std::move(reason)};
+}
+
+std::string SourceProgress::probe_failure() const {
+  const std::lock_guard lock(mutex_);
+  return probe_ && lasts(*probe_, Clock::now()) ? probe_->reason : "";
 }
 
 bool SourceProgress::lasts(const Failure& failure, Clock::time_point now) const {

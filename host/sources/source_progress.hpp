@@ -74,6 +74,8 @@ class SourceProgress {
   std::string reason() const;
   // Problems that do not stop the source. [any-thread]
   std::vector<std::string> warnings() const;
+  // The error of the probes if they have failed for the timeout, or else an empty string. [any-thread]
+  std::string probe_failure() const;
 
  private:
   struct Failure {
@@ -92,6 +94,7 @@ class SourceProgress {
   void find_uncommitted(const Partitions& partitions, Clock::time_point now);
   void find_failing(Clock::time_point now);
   std::string why_uncommitted(Clock::time_point now) const;
+  void note_failure(std::optional<Failure>& failure, std::string reason, Clock::time_point now);
   bool lasts(const Failure& failure, Clock::time_point now) const;
   void publish_warnings();
   bool check_group(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
@@ -109,6 +112,7 @@ class SourceProgress {
   Failures fetches_;
   Failures commits_;
   std::optional<Failure> search_;  // set while the search for new topics fails
+  std::optional<Failure> probe_;
   // Each reason is empty if there is no problem.
   std::string stalled_;
   std::string uncommitted_;

@@ -166,6 +166,13 @@ void SourceReport::add_warnings(const Source& source, std::vector<management::He
                       .message = fmt::format("source {}: {}", config.name, warning),
                       .type = config.type});
   }
+  if (std::string failure = source.progress->probe_failure(); !failure.empty()) {
+    issues.push_back(
+        {.code = "probe_failed",
+         .message = fmt::format("source {} cannot find the end offsets of its partitions", config.name),
+         .cause = std::move(failure),
+         .type = config.type});
+  }
   const std::int64_t future_ms = process::unix_ms() + producer_clock_skew_ms_max;
   const std::lock_guard lock(source.mutex);
   for (const lanes::PartitionPlan& plan : source.partitions) {

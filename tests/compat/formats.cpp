@@ -373,7 +373,8 @@ void print_bodies() {
                             to_bytes("body"),
                             4,
                             SHOAL_TIMING_TIMED,
-                            5};
+                            5,
+                            0};
   std::string body;
   encode_forwarded_record(body, record, {6, "letters", false, SIZE_MAX, 7, true});
   print("forwarded", body);

@@ -121,7 +121,7 @@ class Alarms(HostCase):
         self.host.start()
         self.wait_alarm("a", 999)
         self.assertIn("lacks on_alarm", "".join(self.host.shoal("module", "load", module("plain"))[1:]))
-        self.shoal("module", "load", module("plain"), "--allow", "dead-letters")
+        self.shoal("module", "load", module("plain"), "--allow", "dead-letters", "--allow", "stored-data")
         self.send_end()
         self.host.wait_finished(21)
         self.wait_alarm("a", 999)

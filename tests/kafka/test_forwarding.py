@@ -144,7 +144,7 @@ class Forwarding(RoundsCase):
         self.grow(6)
         self.send(5)
         self.start()
-        self.why("may overtake .* former partition count as its shards")
+        self.why(r"\[records_reordered\](.|\n)*before partitions were added; to align them, reshard")
         self.host.kill()
         self.tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
         self.tables["types.tally"]["shards"] = 4
@@ -299,6 +299,28 @@ class Forwarding(RoundsCase):
         self.expect(rounds=[])
         self.command("source", "resume", "in")
         self.expect(sorted)
+
+    def test_lag_seeks_exports_and_expiry_see_the_partitions_of_a_growth(self):
+        self.prepare(2, erase_after="8s")
+        self.send()
+        self.start().wait_finished(len(KEYS))
+        self.command("source", "pause", "in")
+        self.command("source", "seek", "in", "--to", "latest", "--yes")  # caches the former metadata
+        self.grow(5)
+        self.send(2)
+        self.host.wait_equal(2 * len(KEYS), lambda: self.host.source().get("lag"), "the lag")
+        for to in ("2020-01-01T00:00:00Z", "earliest"):
+            self.assertIn(f"{self.topic}/4", self.command("source", "seek", "in", "--to", to, code=1))
+        self.command("source", "resume", "in")
+        self.host.wait_finished(3 * len(KEYS))
+        export = self.enterContext(tempfile.TemporaryDirectory())
+        words = ("journal", "export", "--to", export, "--config", self.host.folder / "shoal.toml")
+        self.assertIn("with 5 source partitions", self.command(*map(str, words)))
+
+        def expired():
+            return sum(one["expired_total"] for one in self.host.status()["types"])
+
+        self.host.wait(lambda: expired() >= len(KEYS), "all entities expire")
 
     def test_entities_expire_on_a_host_that_reads_no_partition(self):
         self.prepare(1, shards=4, erase_after="2s")

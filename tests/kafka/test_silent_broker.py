@@ -85,6 +85,18 @@ class SilentBroker(HostCase):
         node = {"shutdown_grace": f"{grace_ms}ms", "progress_warning": "2s"}
         return self.make_host(name, proxy.address, node=node, **source)
 
+    def test_a_failing_probe_of_the_end_offsets_is_reported(self):
+        topics.create(self.bootstrap, {"probed": 2})
+        host = self.make_echo(self.proxy, "probed").start_ready()
+        self.proxy.hold(Request.LIST_OFFSETS)
+
+        def is_reported():
+            return "[probe_failed]" in host.shoal("why")[1]
+
+        host.wait(is_reported, "the failure is reported", 120, every=0.5)
+        self.proxy.let_go()
+        host.wait(lambda: not is_reported(), "the probes succeed", 120, every=0.5)
+
     def test_each_request_that_opens_a_source(self):
         def check(proxy, request, words, source):
             proxy.hold(request)

@@ -20,6 +20,15 @@ LaneContext::LaneContext(LaneOptions given)
   set_outputs(options);
 }
 
+// After the loss of a log, records run again.
+void LaneContext::watch_order(const Shard& shard, std::uint64_t entity_hash, std::uint32_t source,
+                              const shoal_record& record) {
+  const auto stream =
+      static_cast<std::uint32_t>(shard.type_number().value + source + shard.journal()->ownership());
+  if (!order_watch.add(entity_hash, stream, record)) return;
+  if (const auto& of_type = shards.find(shard.type_number())->plan.counters) count(of_type->reordered);
+}
+
 void LaneContext::set_outputs(const OutputTable& next) {
   SHOAL_ASSERT(next.outputs.size() >= table.outputs.size() && next.outputs.size() <= output_indexes);
   table = next;

@@ -22,6 +22,7 @@
 #include "host/engine/counters/counters.hpp"
 #include "host/engine/counters/watermark_board.hpp"
 #include "host/engine/messages/inbox.hpp"
+#include "host/engine/partitions/order_watch.hpp"
 #include "host/engine/shard_log/commit_pacer.hpp"
 #include "host/engine/shard_log/held_outputs.hpp"
 #include "host/engine/shard_log/log_reads.hpp"
@@ -75,6 +76,9 @@ struct LaneContext {
     log = std::move(given);
     pacer.use_log(*log);
   }
+  // Shows `order_watch` a record that a durable shard has taken.
+  void watch_order(const Shard& shard, std::uint64_t entity_hash, std::uint32_t source,
+                   const shoal_record& record);
   // Requires: no turn is running on the lane.
   void set_outputs(const OutputTable& next);
   // Creates the journal of a shard of a durable type.
@@ -117,6 +121,7 @@ struct LaneContext {
   bool uses_transactions = false;  // a shard with exactly-once output has been on the lane
   // Collects what the current turn adds to its shard's log, such as events.
   DurableTurn durable_turn;
+  OrderWatch order_watch;
   // When the memory of erased entities is returned to the operating system, on the steady clock; 0 if never.
   std::int64_t release_memory_at_ns = 0;
   std::uint64_t journals_made = 0;

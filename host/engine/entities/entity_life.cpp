@@ -219,7 +219,7 @@ void EntityLife::order_asks(const Turn& turn) const {
 
 // The object stays if that is safe, so that an attempt costs no read of the log. A new one has lost the
 // effects of its constructor. In either case the entity keeps its timers.
-TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, OwnedInput cause) {
+void EntityLife::discard_turn(Turn& turn, Entity& entity, bool is_new) {
   const bool is_changed = context_.journal && snapshots_.is_changed(turn, entity);
   // A handler that has not asked for the retry may have changed its object halfway.
   const bool is_suspect = !context_.journal && turn.is_delayed();
@@ -230,11 +230,16 @@ TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, OwnedInput
     destroy_object(entity);
     timers_.cancel_mode_end(attachment);
     attachment.stop_message_due = false;
-    const bool reloads = is_changed && !restore_at_once(entity);
+    const bool reloads =
+        is_changed && !(turn.is_late() && snapshots_.retain_copy(entity)) && !restore_at_once(entity);
     attachment.mode = reloads ? EntityMode::reloading : EntityMode::backing_off;
     if (reloads) reloads_.add(entity.id());
     waiting_.unstash(entity, attachment);
   }
+}
+
+TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, OwnedInput cause) {
+  discard_turn(turn, entity, is_new);
   if (reruns_.awaits_state()) {
     reruns_.state_requested();
     const TurnResult result = retries_.schedule(turn, entity, std::move(cause), TurnRetries::Cause::rerun);
@@ -244,13 +249,29 @@ TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, OwnedInput
   if (!turn.is_delayed() || cause->message() == nullptr || !cause->message()->is_outside_call())
     return retries_.schedule(turn, entity, std::move(cause), TurnRetries::Cause::handler);
   if (is_new) {
-    retries_.end(entity, attachment);
+    retries_.end(entity, *entities_.attachment_of(entity));
     waiting_.make_ready(entity);
   } else {
     // An empty turn takes the call's place, so that the entity gets its object back and keeps its timers.
     retries_.schedule(turn, entity, OwnedInput(entity.id(), {}), TurnRetries::Cause::handler);
   }
   return {DeadLetterReason::overloaded};
+}
+
+// The next turn follows at once. It is either the untimed one, or an empty one that restores the object.
+TurnResult EntityLife::settle_late(Turn& turn, Entity& entity, bool is_new, Input input) {
+  discard_turn(turn, entity, is_new);
+  Attachment& attachment = *entities_.attachment_of(entity);
+  retries_.end(entity, attachment);
+  input.is_late = true;
+  if (turn.runs_if_late() || (!is_new && !has_object(attachment.mode))) {
+    retries_.schedule(turn, entity, turn.runs_if_late() ? OwnedInput(input) : OwnedInput(entity.id(), {}),
+                      TurnRetries::Cause::rerun);
+    retries_.expedite(entity.id());
+  } else {
+    waiting_.make_ready(entity);
+  }
+  return turn.runs_if_late() ? TurnResult{.retained = true} : refuse_late(turn);
 }
 
 TurnResult EntityLife::await_module(Turn& turn) {

@@ -165,6 +165,8 @@ class EntityLife {
   shoal_status record(Turn& turn, Entity& entity) const;
   template <class Call>
   Handled handle_on_trial(Turn& turn, Entity& entity, bool is_new, Call call, const char* fallback_lacks);
+  void discard_turn(Turn& turn, Entity& entity, bool is_new);
+  TurnResult settle_late(Turn& turn, Entity& entity, bool is_new, Input input);
   void discard_unhandled(Turn& turn, Entity& entity, bool is_new);
   TurnResult failed(Turn& turn, Entity& entity, shoal_status status, bool is_new);
   bool restore_at_once(Entity& entity);
@@ -240,6 +242,7 @@ template <class Call>
                                                               bool is_new, const Input& input) {
   if (status != SHOAL_STATUS_OK) [[unlikely]] {
     if (!reruns_.awaits_state()) ++context_.generations().usage(entity.side()).turns;
+    if (turn.is_late()) return settle_late(turn, entity, is_new, input);
     return status == SHOAL_STATUS_RETRY ? retry(turn, entity, is_new, OwnedInput(input))
                                         : failed(turn, entity, status, is_new);
   }

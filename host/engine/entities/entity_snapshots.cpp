@@ -99,6 +99,24 @@ bool EntitySnapshots::retain_staged(const Entity& entity) {
   return true;
 }
 
+void EntitySnapshots::copy(const Entity& entity) {
+  const modules::Behaviour& behaviour = context_.type_of(entity).behaviour;
+  copy_.clear();
+  const bool is_copied = ShardEntities::durable(entity).revision != 0 &&
+                         behaviour.save(ShardEntities::slot(entity), SIZE_MAX, copy_) == SHOAL_STATUS_OK;
+  copy_version_ = is_copied ? std::optional(behaviour.state_version()) : std::nullopt;
+}
+
+bool EntitySnapshots::retain_copy(const Entity& entity) {
+  if (!copy_version_) return false;
+  states_.retain({entity.id(),
+                  ShardEntities::durable(entity).revision,
+                  *copy_version_,
+                  {reinterpret_cast<const char*>(copy_.data()), copy_.size()}},
+                 entity.hash(), StoredStates::not_appended);
+  return true;
+}
+
 std::size_t EntitySnapshots::append_active(const Entity& entity, Target target) {
   const WatchedState watch = context_.watched_state(entity.id());
   const DurableState& state = ShardEntities::durable(entity);

@@ -51,6 +51,10 @@ class EntitySnapshots {
   // Keeps, as the entity's passivated state, the state that was already serialized for the next log record.
   // Returns false if there is no such state.
   bool retain_staged(const Entity& entity);
+  // Copies the state before a turn that is likely to be discarded, which then needs no read of the log.
+  void copy(const Entity& entity);
+  // Like `retain_staged`, for that copy.
+  bool retain_copy(const Entity& entity);
   // Deletes the passivated state of an entity whose erasure is in the current batch.
   void erase(std::string_view id, std::uint64_t hash) { states_.erase(id, hash); }
 
@@ -78,6 +82,8 @@ class EntitySnapshots {
   UnrecoveredEntities& unrecovered_;
   EntitySwitch& switches_;
   std::vector<std::uint8_t> snapshot_;  // a buffer that is reused for each snapshot
+  std::vector<std::uint8_t> copy_;
+  std::optional<std::uint32_t> copy_version_;  // nullopt if `copy_` is not valid
 };
 
 }  // namespace shoal::lanes

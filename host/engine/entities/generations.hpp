@@ -84,6 +84,12 @@ class Generations {
   bool resets() const { return resets_; }
   // Whether each generation to which ids belong is ready.
   bool are_ready() const;
+  // Whether all of them can decide if input behind the watermark is late.
+  bool judge_lateness() const {
+    return std::ranges::all_of(sides_, [](const Place& place) {
+      return place.type == nullptr || place.type->behaviour.judges_lateness();
+    });
+  }
   // Whether the type's workers stay on the old generation, while their stand-ins (see Worker) run the new
   // one.
   bool has_stand_ins() const { return has_stand_ins_; }

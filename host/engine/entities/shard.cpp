@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cluster/version.hpp"
 #include "host/engine/entities/handler_call.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/modules/bounded_writer.hpp"
@@ -37,9 +38,10 @@ template <class Body>
   if (guard().screens()) [[unlikely]] {
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
-  if (turn.abi()->timing == SHOAL_TIMING_UNTIMED &&
-      refuse_late_input(turn, context_.policy.upstream, journal()->watermarks().input_ms())) [[unlikely]]
-    return {DeadLetterReason::late};
+  if (turn.is_behind() && (!generations().judge_lateness() || cluster::active_version() < 2)) [[unlikely]] {
+    if (!turn.runs_if_late()) return refuse_late(turn);
+    turn.set_timing(SHOAL_TIMING_UNTIMED);
+  }
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
     // Only a key's first record pays for the check of its partition.
@@ -68,6 +70,7 @@ template <class Body>
     context_.journal->enter(turn, ShardEntities::slot(*entity));
     if (is_new)
       context_.journal->entity_activated(turn, ShardEntities::slot(*entity), ShardEntities::durable(*entity));
+    if (turn.is_behind()) snapshots_.copy(*entity);
   }
   const modules::EntityType& type = *turn.entity().type;
   if (const char* missing = missing_handler(type, body)) [[unlikely]]

@@ -80,10 +80,11 @@ struct RetryingEntities {
 
 // The blockers that the lane sets. All others follow from the state of the shard's components.
 struct ShardFlags {
-  bool is_leaving = false;         // the log is being released, and will not be claimed again
-  bool is_closing = false;         // the shard creates no more entities
-  bool defers_messages = false;    // messages wait in MessageRun, and later ones must wait behind them
-  bool sends_plain_tells = false;  // a turn for one of the shard's Kafka records has sent a plain tell
+  bool is_leaving = false;            // the log is being released, and will not be claimed again
+  bool is_closing = false;            // the shard creates no more entities
+  bool defers_messages = false;       // messages wait in MessageRun, and later ones must wait behind them
+  bool sends_plain_tells = false;     // a turn for one of the shard's Kafka records has sent a plain tell
+  std::uint32_t watched_records = 0;  // how many own records OrderWatch has seen since the last forwarded one
 };
 
 class ShardContext : public ShardOptions {
@@ -157,7 +158,7 @@ class ShardContext : public ShardOptions {
     if (journal || turn.durable() != nullptr) [[unlikely]] {
       direct_outputs(turn);
       if (policy.is_timed)
-        turn.set_timing(timing_of(turn, policy.upstream, journal->reminders().watermark_ms()));
+        time_turn(turn, {policy.upstream, policy.downstream}, journal->reminders().watermark_ms());
     }
   }
   void begin(Turn& turn, shoal_phase phase, const Entity& entity) const {

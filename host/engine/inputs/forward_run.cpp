@@ -97,6 +97,10 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
     forwarded.decompress();
     if (!tells_.run_forwarded(shard, tell, forwarded, look_ahead().entity)) break;
     ran = true;
+    if (is_ordered_) {
+      shard.flags().watched_records = 0;
+      ctx_.watch_order(shard, tell.hash(), forwarded.source_number(), forwarded.record());
+    }
     const TellMark mark = tell.tell_mark();
     shard.tells().forwards().pop(queue);
     if (queue.empty() && std::exchange(queue.lacks_records, false)) {
@@ -117,6 +121,9 @@ bool ForwardRun::passes_gate(Shard& shard, Queue& queue, const shoal_record& rec
     is_future_ = is_future;
     source_ = tell.sender_id();
     topic_ = to_view(record.topic);
+    is_ordered_ = std::ranges::any_of(sources_.readers(), [this](const auto& reader) {
+      return reader->plan().name == source_ && reader->plan().is_gated;
+    });
     gate_ms_ = std::max(find_gate(shard), shard.tells().windows().stalled_stream_time_ms());
   }
   const bool is_gated = record.timestamp_ms > *gate_ms_;

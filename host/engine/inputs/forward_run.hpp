@@ -45,6 +45,7 @@ class ForwardRun {
   std::string source_;
   std::string topic_;
   bool is_future_ = false;
+  bool is_ordered_ = false;  // the source promises the order of timestamps
 };
 
 }  // namespace shoal::lanes

@@ -35,24 +35,9 @@ PartitionTime::Now now_for_judging(const LaneContext& ctx, const Shard& shard) {
 bool has_bad_time(const shoal_record& record, const Preparation& preparation, DeadLetterReason reason,
                   std::int64_t watermark_ms) {
   if (reason == DeadLetterReason::none)
-    return record.timing == SHOAL_TIMING_NONE || is_record_late(record, watermark_ms);
+    return record.timing == SHOAL_TIMING_NONE || is_record_behind(record, watermark_ms);
   if (reason != DeadLetterReason::undecodable) return reason == DeadLetterReason::no_time;
   return preparation.reads_time && (preparation.format.empty() || !is_null(record.body));
-}
-
-constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max;
-
-// A stalled shard opens its gate up to its stream time. A recovered shard may have older records to consume
-// again, so it must not stall before it has reached that time.
-void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const shoal_record& next) {
-  const std::size_t bytes = windows.forward_bytes();
-  if (bytes > 0 && (bytes < std::min(bytes_max, forward_bytes_max) || windows.holds())) return;
-  const auto is_ahead = [&next](const auto& entry) {
-    const TellWindows::Window& window = entry.second;
-    return window.forwards() && !window.queue.empty() && window.newest_ms > next.timestamp_ms;
-  };
-  if (bytes == 0 || bytes >= forward_overdraft_bytes_max || std::ranges::none_of(windows.all(), is_ahead))
-    windows.limit_forwards(bytes_max);
 }
 
 }  // namespace
@@ -137,6 +122,10 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
       Running{&reader,          batch.partition,
               batch.records,    0,
               ctx_.steady_ns(), batch.partition->shard().guard().screens() && reader.plan().refuses_crashing};
+  std::uint32_t& watched = batch.partition->shard().flags().watched_records;
+  running_->watches_order = watched < OrderWatch::unforwarded_records_max && reader.plan().is_gated &&
+                            reader.plan().misplaced == config::MisplacedRecords::forward;
+  if (running_->watches_order) watched += static_cast<std::uint32_t>(batch.records.size());
   if (const Worker* worker = batch.partition->shard().worker()) {
     std::fill_n(hashes_.begin(), batch.records.size(), worker->hash());
     return;
@@ -208,6 +197,8 @@ bool RecordRun::run_batch() {
     result = refuse(record, tag, DeadLetterReason::crashed, why_crashed);
   } else if (result.reason == DeadLetterReason::none) {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
+    if (running_->watches_order && result.reason != DeadLetterReason::misplaced_key) [[unlikely]]
+      ctx_.watch_order(partition.shard(), heading.hash, partition.source_number(), record);
   }
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;

@@ -54,6 +54,7 @@ class RecordRun {
     const modules::MessageType* message = nullptr;
     // In the batch of a join, `reader`, `partition`, `has_crashing` and `message` follow the current record.
     ShardJoins::Batch joined{};
+    bool watches_order = false;  // see OrderWatch
 
     bool is_joined() const { return !joined.inputs.empty(); }
   };

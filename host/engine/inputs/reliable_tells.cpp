@@ -80,6 +80,7 @@ EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell
   parts.tell = &mark;
   parts.sender_id = tell.sender_id;
   parts.event_time_ms = tell.event_time_ms;
+  parts.behind = tell.behind;
   return parts;
 }
 

@@ -155,7 +155,8 @@ void ReplyRun::deliver(const Ask& ask, const shoal_reply& reply) {
   const AskReply to_asker{reply,        {ask.continuation_id, 0, to_bytes(ask.payload)},
                           ask.asker_id, ask.cause,
                           ask.place,    ask.event_time_ms,
-                          nullptr,      ask.trace};
+                          nullptr,      ask.trace,
+                          ask.behind};
   if (ask.place != AskPlace{} && !shard.ordered_asks().is_first(ask.place))
     return shard.ordered_asks().keep(to_asker);
   run_turn(shard, to_asker);
@@ -249,7 +250,7 @@ void ReplyRun::recover(Shard& shard) {
     const EntityRef asker{shard.type_number(), shard.id()};
     const ReplyAddress address = sender_.open_ask(
         {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number, ask->parallelism, ask->place},
-        ask->deadline_ns, ask->event_time_ms, ask->traceparent);
+        ask->deadline_ns, ask->event_time_ms, ask->behind, ask->traceparent);
     if (!ask->message || (ask->asked_ms < retained_from_ms && !ask->retry.is_set())) {
       add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
                      "the asker's shard was closed before the reply came: the ask may have run");

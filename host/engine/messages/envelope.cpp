@@ -17,7 +17,8 @@ static_assert(std::is_trivially_copyable_v<AskId> && sizeof(AskId) % alignof(Env
 std::size_t Envelope::size_of(const EnvelopeParts& parts) {
   std::size_t bytes = sizeof(Envelope) + parts.id.size() + parts.body.size + parts.traceparent.size() +
                       parts.request_id.size();
-  if (parts.event_time_ms >= 0) bytes += sizeof parts.event_time_ms;
+  if (parts.event_time_ms >= 0)
+    bytes += sizeof parts.event_time_ms + (parts.behind.empty() ? 0 : sizeof parts.behind);
   if (parts.tell != nullptr) bytes += parts.sender_id.size() + sizeof(TellMark);
   if (parts.ask_id != nullptr) bytes += sizeof(AskId);
   return (bytes + 7) & ~std::size_t{7};
@@ -29,7 +30,8 @@ void Envelope::set_tell_mark(TellMark mark) {
 }
 
 std::string_view Envelope::sender_id() const {
-  const std::size_t time_bytes = has_event_time_ != 0 ? sizeof(std::int64_t) : 0;
+  const std::size_t time_bytes =
+      sizeof(std::int64_t) * has_event_time_ + sizeof(journal::Behind) * is_behind_;
   return {request_id().data() + request_id_size_ + time_bytes, tell_mark().sender_id_size};
 }
 
@@ -64,7 +66,8 @@ EnvelopeParts Envelope::parts() const {
           .status = status(),
           .codec = codec_,
           .from_host = from_host(),
-          .event_time_ms = event_time_ms()};
+          .event_time_ms = event_time_ms(),
+          .behind = behind()};
 }
 
 Envelope& Envelope::pack(void* memory, const EnvelopeParts& parts) {
@@ -104,6 +107,10 @@ Envelope& Envelope::pack(void* memory, const EnvelopeParts& parts) {
   if (parts.event_time_ms >= 0) {
     envelope->has_event_time_ = 1;
     append(&parts.event_time_ms, sizeof parts.event_time_ms);
+    if (!parts.behind.empty()) [[unlikely]] {
+      envelope->is_behind_ = 1;
+      append(&parts.behind, sizeof parts.behind);
+    }
   }
   if (parts.tell != nullptr) {
     SHOAL_ASSERT(parts.ask_id == nullptr && parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX);

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "host/engine/messages/entity_ref.hpp"
+#include "journal/event_time.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -171,6 +172,7 @@ struct EnvelopeParts {
   std::string_view sender_id{};           // the id of the entity that sent a reliable tell
   const AskId* ask_id = nullptr;          // set for an ask that can be retried; never together with `tell`
   std::int64_t event_time_ms = no_event_time;
+  journal::Behind behind{};  // requires an event time
 };
 
 // Whether the host may retry the ask. Only a durable receiver's log can deduplicate an ask across a failover,
@@ -255,7 +257,7 @@ class Envelope {
   MessageNumber message() const { return MessageNumber{message_or_status_}; }
   shoal_status status() const { return message_or_status_; }
   shoal_codec codec() const { return codec_; }
-  void set_codec(shoal_codec codec) { codec_ = codec & 63U; }
+  void set_codec(shoal_codec codec) { codec_ = codec & 31U; }
   std::uint64_t hash() const { return hash_; }
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
@@ -287,6 +289,12 @@ class Envelope {
     if (has_event_time_ != 0) std::memcpy(&time_ms, request_id().data() + request_id_size_, sizeof time_ms);
     return time_ms;
   }
+  journal::Behind behind() const {
+    std::uint64_t bits = 0;
+    if (is_behind_ != 0)
+      std::memcpy(&bits, request_id().data() + request_id_size_ + sizeof bits, sizeof bits);
+    return journal::Behind(bits);
+  }
 
  private:
   static constexpr std::uint8_t only_if_active_flag = 1;
@@ -315,7 +323,8 @@ class Envelope {
   ReplyAddress reply_to_;
   LaneAddress sender_;
   std::int64_t deadline_ns_ = 0;
-  std::uint8_t codec_ : 6 = 0;
+  std::uint8_t codec_ : 5 = 0;
+  std::uint8_t is_behind_ : 1 = 0;
   std::uint8_t has_event_time_ : 1 = 0;
   std::uint8_t inherits_key_ : 1 = 0;
   std::uint8_t hops_ = 0;

@@ -27,7 +27,7 @@ void put_stored_ask(FieldAppender& fields, const EnvelopeParts& ask) {
   fields.put(ask.hops);
   for (const std::string_view text : {ask.id, to_view(ask.body), ask.traceparent, ask.request_id})
     journal::put_text(fields, text);
-  if (ask.event_time_ms >= 0) journal::put_signed(fields, ask.event_time_ms);
+  if (ask.event_time_ms >= 0) journal::put_event_time(fields, ask.event_time_ms, ask.behind);
 }
 
 std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields) {
@@ -47,7 +47,7 @@ std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields) {
   ask.body = (flags & stored_null_body) != 0 ? null_bytes : to_bytes(body);
   ask.traceparent = fields.text();
   ask.request_id = fields.text();
-  if ((flags & stored_event_time) != 0) ask.event_time_ms = fields.signed_number();
+  if ((flags & stored_event_time) != 0) ask.event_time_ms = journal::read_event_time(fields, ask.behind);
   if (!fields.ok() || !is_within_bounds(ask)) return std::nullopt;
   ask.hash = hash_of(ask.id);
   return ask;

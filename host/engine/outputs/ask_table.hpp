@@ -67,7 +67,8 @@ struct Ask {
   bool is_background = false;  // the host asks for itself, and does not wait for the reply when it shuts down
   AskPlace place{};
   std::int64_t event_time_ms = no_event_time;  // that of the turn that asked
-  management::TraceContext trace{};            // that of the message
+  journal::Behind behind{};
+  management::TraceContext trace{};  // that of the message
   // What an entity has asked, for inspection.
   TypeNumber receiver_type{};
   MessageNumber message{};

@@ -68,7 +68,8 @@ void MessageSender::connect(std::vector<Inbox*> inboxes) {
 
 void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
-    ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms(), ask.traceparent()));
+    ask.set_reply_to(
+        open_ask(start, ask.deadline_ns(), ask.event_time_ms(), ask.behind(), ask.traceparent()));
     if (ask.has_ask_id()) keep_for_retry(ask);
     Ask& opened = *asks_.find(ask.reply_to());
     opened.receiver_type = ask.type();
@@ -121,7 +122,8 @@ ReplyAddress MessageSender::open_background_ask(OnReply on_reply, std::int64_t d
 }
 
 ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns,
-                                     std::int64_t event_time_ms, std::string_view traceparent) {
+                                     std::int64_t event_time_ms, journal::Behind behind,
+                                     std::string_view traceparent) {
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
 
@@ -141,6 +143,7 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
                false,
                start.place,
                event_time_ms,
+               behind,
                management::TraceContext::parse(traceparent)},
               deadline_ns);
 }

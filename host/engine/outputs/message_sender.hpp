@@ -68,7 +68,7 @@ class MessageSender {
   ReplyAddress open_background_ask(OnReply on_reply, std::int64_t deadline_ns);
   // Registers an entity's ask. Requires: the entity's shard is on this lane, and the AskTable has capacity.
   ReplyAddress open_ask(const AskStart& start, std::int64_t deadline_ns, std::int64_t event_time_ms,
-                        std::string_view traceparent);
+                        journal::Behind behind, std::string_view traceparent);
   // Assigns the ask's AskId, unless a durable asker has already done so, and keeps a copy of the ask for
   // retries. Requires: `ask.has_ask_id()`, and the ask's reply address belongs to this lane.
   void keep_for_retry(Envelope& ask);

@@ -42,7 +42,7 @@ DeadLetterReason PartitionTime::judge(shoal_record& record, const Now& now) {
   const std::int64_t watermark_ms = std::max(watermark_->newest_ms(), now.shard_watermark_ms);
   if (record.timing == SHOAL_TIMING_TIMED) {
     if (record.event_time_ms > now.wall_ms + future_after_ms) count(counters_.future);
-    if (is_record_late(record, watermark_ms)) count(counters_.late);
+    if (is_record_behind(record, watermark_ms)) count(counters_.late);
     const std::int64_t disorder_ms = watermark_ms + rules_.lateness_ms - record.event_time_ms;
     if (watermark_ms >= 0 && disorder_ms > counters_.disorder_max_ms.load(std::memory_order_relaxed))
       counters_.disorder_max_ms.store(disorder_ms, std::memory_order_relaxed);

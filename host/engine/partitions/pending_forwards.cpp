@@ -51,4 +51,15 @@ std::int64_t forwarded_watermark_ms(const LanePartition& partition) {
   return least_ms;
 }
 
+void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const shoal_record& next) {
+  const std::size_t bytes = windows.forward_bytes();
+  if (bytes > 0 && (bytes < std::min(bytes_max, forward_bytes_max) || windows.holds())) return;
+  const auto is_ahead = [&next](const auto& entry) {
+    const TellWindows::Window& window = entry.second;
+    return window.forwards() && !window.queue.empty() && window.newest_ms > next.timestamp_ms;
+  };
+  if (bytes == 0 || bytes >= forward_overdraft_bytes_max || std::ranges::none_of(windows.all(), is_ahead))
+    windows.limit_forwards(bytes_max);
+}
+
 }  // namespace shoal::lanes

@@ -15,4 +15,10 @@ void publish_pending_forwards(const LanePartition& partition);
 // Returns the partition's watermark at its oldest pending record, or INT64_MAX if none is pending.
 std::int64_t forwarded_watermark_ms(const LanePartition& partition);
 
+inline constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max;
+
+// A stalled shard opens its gate up to its stream time. A recovered shard may have older records to consume
+// again, so it must not stall before it has reached that time.
+void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const shoal_record& next);
+
 }  // namespace shoal::lanes

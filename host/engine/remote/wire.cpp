@@ -189,7 +189,7 @@ void SectionWriter::add(const Envelope& envelope) {
     journal::put_text(fields, envelope.sender_id());
   }
   if (envelope.has_ask_id()) put_ask_id(fields, envelope.ask_id());
-  if (event_time_ms >= 0) journal::put_signed(fields, event_time_ms);
+  if (event_time_ms >= 0) journal::put_event_time(fields, event_time_ms, envelope.behind());
   end_entry(fields.end());
 }
 
@@ -306,7 +306,7 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
     entry.ask_id = take_ask_id(fields);
     parts.ask_id = &entry.ask_id;
   }
-  if ((flags & event_time_bit) != 0) parts.event_time_ms = fields.signed_number();
+  if ((flags & event_time_bit) != 0) parts.event_time_ms = journal::read_event_time(fields, parts.behind);
   if (!fields.ok() || !is_within_bounds(parts) || !has_what_its_kind_needs(parts)) return false;
   if (asker != 0) parts.reply_to.host = hosts_->add(asker);
   if (!parts.id.empty()) parts.hash = hash_of(parts.id);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/engine/shard_log/checkpoint_items.hpp"
 #include "journal/record_codec.hpp"
 
 namespace shoal::lanes {
@@ -13,25 +14,6 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t range_bytes_max = 20;  // of offsets, in a record
-
-std::vector<journal::OffsetRange> ranges_of(const SourcePositions::Position& position) {
-  std::vector<journal::OffsetRange> ranges;
-  for (const Offset offset : position.above) {
-    if (ranges.empty() || ranges.back().end != offset.value) ranges.push_back({offset.value, offset.value});
-    ++ranges.back().end;
-  }
-  return ranges;
-}
-
-journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>& headers) {
-  const auto view_of = [](const std::optional<std::string>& text) {
-    return text ? std::optional<std::string_view>(*text) : std::nullopt;
-  };
-  const std::size_t first = headers.size();
-  for (const auto& [name, value] : retained.record.headers) headers.push_back({name, view_of(value)});
-  return {retained.sink, view_of(retained.record.key), view_of(retained.record.value),
-          std::span(headers).subspan(first), retained.record.timestamp_ms};
-}
 
 // Each part is at most half a record, or a single item.
 template <class Item, class PartOf>
@@ -78,7 +60,6 @@ void Deliveries::append_asks() const {
   });
 }
 
-// A position with many gaps is written in pieces.
 void Deliveries::append_positions() const {
   SourcePositions& positions = needs_.positions.logged();
   needs_.tells.windows().note_in(positions);
@@ -88,23 +69,7 @@ void Deliveries::append_positions() const {
   above.reserve(positions.all().size());  // keeps spans into it valid
   for (const SourcePositions::Position& position : positions.all()) {
     if (needs_.tells.arrivals().is_obsolete(position.source, position.partition)) continue;
-    const RecordMark& mark = position.last;
-    const journal::SourcePosition last{position.source,    position.partition.value, mark.offset.value,
-                                       position.low.value, mark.timestamp_ms,        mark.crc};
-    std::span<const journal::OffsetRange> rest = above.emplace_back(ranges_of(position));
-    do {
-      const auto piece = rest.first(std::min(rest.size(), ranges_max));
-      sources.push_back({last, piece});
-      rest = rest.subspan(piece.size());
-    } while (!rest.empty());
-    if (position.newest_ms >= 0)
-      sources.push_back(
-          {{last.source, last.partition, journal::timestamp_offset, 0, position.newest_ms}, {}});
-    if (position.watermark_ms >= 0) {
-      sources.push_back({{last.source, last.partition, journal::watermark_offset, last.finished_below,
-                          position.watermark_ms},
-                         {}});
-    }
+    add_progress(position, above.emplace_back(ranges_of(position)), ranges_max, sources);
   }
   append_parts(needs_.log, std::span<const journal::SourceProgress>(sources), [](auto some) {
     return journal::CheckpointPart{some, {}, {}};

@@ -8,6 +8,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/messages/stored_message.hpp"
+#include "host/engine/shard_log/logged_ask.hpp"
 #include "host/engine/turns/stored_record.hpp"
 
 namespace shoal::lanes {
@@ -18,30 +19,6 @@ namespace {
 constexpr std::size_t retrying_bytes_beside = 768;
 constexpr std::size_t spare_asks_max = 2048;
 constexpr std::size_t spare_content_bytes_max = 256;
-
-// An ask whose message cannot be read has none, and so ends in doubt.
-OpenAsks::Recovered read_open_ask(std::string_view content) {
-  journal::FieldReader fields(content);
-  OpenAsks::Recovered ask;
-  ask.asker_id = fields.text();
-  ask.continuation_id = fields.number_of<std::uint32_t>();
-  ask.payload = fields.text();
-  ask.asked_ms = fields.signed_number();
-  if (fields.at_end()) return ask;
-  ask.id.slot = fields.number_of<std::uint32_t>();
-  const std::optional<EnvelopeParts> message = take_stored_ask(fields);
-  if (message) ask.event_time_ms = message->event_time_ms;
-  if (message) ask.traceparent = message->traceparent;
-  if (message && !message->id.empty()) ask.message = message;
-  if (fields.at_end()) return ask;
-  ask.parallelism = fields.number_of<std::uint32_t>();
-  ask.record = fields.text();
-  if (fields.at_end() || !ask.message) return ask;
-  ask.retry_for_ms = fields.number_of<std::uint32_t>();
-  ask.retry.attempt_timeout_ms = fields.number_of<std::uint32_t>();
-  ask.retry.is_to_durable = fields.number() != 0;
-  return ask;
-}
 
 // Whether a Kafka record's turn has made one ordered ask and nothing else, apart from changing its state.
 bool has_only_asked(const Turn& turn) {
@@ -58,13 +35,41 @@ bool has_only_asked(const Turn& turn) {
 
 }  // namespace
 
+OpenAsks::Recovered read_open_ask(std::string_view content) {
+  journal::FieldReader fields(content);
+  OpenAsks::Recovered ask;
+  ask.asker_id = fields.text();
+  ask.continuation_id = fields.number_of<std::uint32_t>();
+  ask.payload = fields.text();
+  ask.asked_ms = fields.signed_number();
+  if (fields.at_end()) return ask;
+  ask.id.slot = fields.number_of<std::uint32_t>();
+  const std::optional<EnvelopeParts> message = take_stored_ask(fields);
+  if (message) ask.event_time_ms = message->event_time_ms;
+  if (message) ask.behind = message->behind;
+  if (message) ask.traceparent = message->traceparent;
+  if (message && !message->id.empty()) ask.message = message;
+  if (fields.at_end()) return ask;
+  ask.parallelism = fields.number_of<std::uint32_t>();
+  ask.record = fields.text();
+  if (fields.at_end() || !ask.message) return ask;
+  ask.retry_for_ms = fields.number_of<std::uint32_t>();
+  ask.retry.attempt_timeout_ms = fields.number_of<std::uint32_t>();
+  ask.retry.is_to_durable = fields.number() != 0;
+  return ask;
+}
+
+std::uint64_t ask_session(std::string_view identity, TypeNumber type, ShardId shard) {
+  return XXH3_64bits_withSeed(identity.data(), identity.size(),
+                              std::uint64_t{type.value} << 32 | shard.value);
+}
+
 void OpenAsks::note_sole_effect(const Turn& turn) {
   if (has_only_asked(turn)) open_.rbegin()->second.is_sole_effect = true;
 }
 
 std::uint64_t OpenAsks::session_of(TypeNumber type, ShardId shard) const {
-  return XXH3_64bits_withSeed(identity_.data(), identity_.size(),
-                              std::uint64_t{type.value} << 32 | shard.value);
+  return ask_session(identity_, type, shard);
 }
 
 void OpenAsks::collect(Turn& turn) {
@@ -95,7 +100,7 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
   }
   const std::uint64_t number = ++last_number_;
   Open& open = add_open(number);
-  open.event_time_ms = ask.event_time_ms();
+  open.hold_ms = ask.behind().watermark_ms(ask.event_time_ms());
   const RetryPlan& retry = start.retry;
   open.deadline_ns = retry.is_set() ? retry.until_ns : ask.deadline_ns();
   open.timeout_ms = (open.deadline_ns - turn.steady_now_ns()) / ns_per_ms;
@@ -120,7 +125,9 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
     if (start.parallelism != 0 || ask.event_time_ms() >= 0 || !ask.traceparent().empty()) {
       fields.put(0);
       // This message has no receiver, and is never sent.
-      put_stored_ask(fields, {.traceparent = ask.traceparent(), .event_time_ms = ask.event_time_ms()});
+      put_stored_ask(
+          fields,
+          {.traceparent = ask.traceparent(), .event_time_ms = ask.event_time_ms(), .behind = ask.behind()});
     }
   }
   if (start.parallelism != 0 || retry.is_set()) {
@@ -206,7 +213,7 @@ void OpenAsks::recovered() {
     recovered_.push_back(number);
     bytes_ += open.content.size();
     const Recovered ask = read_open_ask(open.content);
-    open.event_time_ms = ask.event_time_ms;
+    open.hold_ms = ask.behind.watermark_ms(ask.event_time_ms);
     if (!ask.message) {
       ++unrepeatable_;
       continue;
@@ -236,8 +243,7 @@ std::vector<std::string_view> OpenAsks::askers() const {
 std::optional<OpenAsks::Recovered> OpenAsks::earliest() const {
   const Open* found = nullptr;
   for (const auto& [number, open] : open_) {
-    if (open.event_time_ms >= 0 && (found == nullptr || open.event_time_ms < found->event_time_ms))
-      found = &open;
+    if (open.hold_ms >= 0 && (found == nullptr || open.hold_ms < found->hold_ms)) found = &open;
   }
   return found == nullptr ? std::nullopt : std::optional(read_open_ask(found->content));
 }

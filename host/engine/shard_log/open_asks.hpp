@@ -46,6 +46,7 @@ class OpenAsks {
     std::string_view record;        // the Kafka record that an ordered ask keeps (see StoredRecord), or empty
     AskPlace place{};
     std::int64_t event_time_ms = no_event_time;
+    journal::Behind behind{};
     std::int64_t retry_for_ms = 0;  // 0 unless it is a retrying ask
     RetryPlan retry{};
     std::string_view traceparent{};
@@ -139,8 +140,8 @@ class OpenAsks {
     Slots* slots = nullptr;        // null if the ask has no AskId, and so cannot be retried
     std::uint32_t slot = 0;
     bool is_sole_effect = false;
-    AskPlace place{};  // set only for a recovered ask
-    std::int64_t event_time_ms = no_event_time;
+    AskPlace place{};                      // set only for a recovered ask
+    std::int64_t hold_ms = no_event_time;  // where it holds the watermark
   };
 
   using Table = std::map<std::uint64_t, Open>;  // keyed by ask number

@@ -8,6 +8,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/messages/stored_message.hpp"
+#include "host/engine/shard_log/logged_ask.hpp"
 #include "host/engine/turns/durable_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -126,13 +127,12 @@ void end_running_ask(RequestWindow& window, const auto& name) {
 
 }  // namespace
 
-// The hop count is part of the key, so that a request that is forwarded back to an entity is not a duplicate.
 ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64_t now_ns) const {
   const std::int64_t left_ms = std::max<std::int64_t>(request.deadline_ns() - now_ns, 0) / ns_per_ms;
   Names names;
   if (request.has_ask_id()) {
     const AskId id = request.ask_id();
-    const RequestKey key{id.session, std::uint64_t{id.slot} << 9 | std::uint64_t{request.hops()} << 1 | 1};
+    const RequestKey key = ask_key(id, request.hops());
     const std::int64_t margin_ms = id.is_logged ? logged_ask_retention_ms : window_.window_ms();
     names.all[names.count++] = {key, id.number, left_ms + margin_ms, true, id.is_retrying};
   }

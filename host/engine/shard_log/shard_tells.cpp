@@ -49,7 +49,8 @@ std::uint32_t ShardTells::collect(Turn& turn) {
                           envelope.sender_id(),
                           envelope.traceparent(),
                           envelope.request_id(),
-                          envelope.event_time_ms()};
+                          envelope.event_time_ms(),
+                          envelope.behind()};
     TellWindows::Window& window = windows_.window_of(entry.type->log_name, envelope.shard(), began);
     const std::uint64_t number = window.next();
     windows_.add(window, tell, turn.steady_now_ns(), is_volatile ? turn.tag() : 0);

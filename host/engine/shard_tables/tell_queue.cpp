@@ -15,7 +15,8 @@ constexpr std::size_t compacted_at_once = 64;
   journal::FieldSize size;
   journal::put_tell(size, tell);
   const std::size_t at = bytes_.size();
-  tells_.push_back({begin_ + at, cause, 0, tell.event_time_ms < 0 ? INT64_MAX : tell.event_time_ms});
+  tells_.push_back({begin_ + at, cause, 0,
+                    tell.event_time_ms < 0 ? INT64_MAX : tell.behind.watermark_ms(tell.event_time_ms)});
   bytes_.resize(at + size.bytes());
   journal::FieldWriter writer(bytes_.data() + at);
   journal::put_tell(writer, tell);

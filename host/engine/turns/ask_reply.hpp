@@ -23,6 +23,7 @@ struct AskReply {
   std::int64_t event_time_ms = -1;       // that of the turn that asked
   const shoal_record* record = nullptr;  // the Kafka record that an ordered ask has kept, if any
   management::TraceContext trace{};      // that of the ask
+  journal::Behind behind{};              // that of the turn that asked
 };
 
 }  // namespace shoal::lanes

@@ -131,6 +131,7 @@ struct Input {
   Waiter waiter{};
   // A number that identifies the input in its shard, from when it is first retried or stashed; otherwise 0.
   std::uint64_t stamp = 0;
+  bool is_late = false;  // an earlier turn has not accepted it, so it runs untimed
 
  private:
   template <class Kind>

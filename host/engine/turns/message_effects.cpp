@@ -203,6 +203,7 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   EnvelopeParts parts = parts_of(*message, *entry, *known, turn.traceparent());
   if (message->request_id.size > 0) turn.has_sent_request_ids_ = true;
   parts.event_time_ms = turn.sent_time_ms();
+  if (abi->timing != SHOAL_TIMING_NONE) turn.carry_watermark(parts);
   return use(parts);
 }
 
@@ -267,6 +268,7 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
   if (!turn.options_.outgoing->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
   if (parallelism != 0) ++turn.change().ordered_asks;
   if (start.cause != 0) turn.holds_record_ = true;
+  if (!turn.downstream_.empty()) turn.accept();  // the reply may lead to a timed tell
   if (!is_durable) return SHOAL_STATUS_OK;
   // The log has the message only if it may be sent again.
   const std::size_t message_bytes =

@@ -81,6 +81,7 @@ OwnedInput::OwnedInput(const Input& input) : input_(input) {
     copy(std::get<RecordView>(input.content));
   }
   input_.stamp = input.stamp;
+  input_.is_late = input.is_late;
 }
 
 template <class Storage>

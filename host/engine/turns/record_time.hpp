@@ -6,8 +6,10 @@
 #include <cstdint>
 #include <string>
 
+#include "cluster/version.hpp"
 #include "host/config/config.hpp"
 #include "host/engine/counters/dead_letter.hpp"
+#include "journal/event_time.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -19,28 +21,42 @@ inline void stamp_record(shoal_record& record, const config::SourceTime& rules) 
   record.event_time_ms = record.timestamp_ms;
 }
 
-inline bool is_record_late(const shoal_record& record, std::int64_t watermark_ms) {
+inline bool is_record_behind(const shoal_record& record, std::int64_t watermark_ms) {
   return record.timing == SHOAL_TIMING_TIMED && record.event_time_ms < watermark_ms;
 }
 
-// Makes a late record untimed. Returns the reason if the record is a dead letter.
+// Returns the reason if the record is a dead letter. If it is behind the watermark, its turn decides that.
+// Hosts of cluster version 1 cannot pass that decision on, so there such a record is late, and becomes
+// untimed.
 inline DeadLetterReason judge_record(shoal_record& record, const config::SourceTime& rules,
                                      std::int64_t watermark_ms) {
   if (record.timing == SHOAL_TIMING_NONE) return DeadLetterReason::no_time;
-  if (!is_record_late(record, watermark_ms)) return DeadLetterReason::none;
+  if (!is_record_behind(record, watermark_ms)) return DeadLetterReason::none;
+  const bool runs = rules.late_records == config::LateRecords::run;
+  if (cluster::active_version() >= 2) {
+    using enum journal::Behind::IfLate;
+    record.behind = journal::Behind::of(record.event_time_ms, watermark_ms, runs ? run : refuse).bits();
+    return DeadLetterReason::none;
+  }
   record.timing = SHOAL_TIMING_UNTIMED;
-  return rules.late_records == config::LateRecords::run ? DeadLetterReason::none : DeadLetterReason::late;
+  return runs ? DeadLetterReason::none : DeadLetterReason::late;
+}
+
+inline std::string why_late(std::int64_t behind_ms) {
+  return fmt::format(
+      "its time is {} ms below the watermark, and no open window has taken it: a greater lateness or "
+      "idle_after "
+      "prevents this; only a reset of the pipeline counts it in its window; if its handler checks "
+      "ctx.is_timed(), "
+      "late_records = \"run\" lets the replay of a record run it untimed",
+      behind_ms);
 }
 
 // Returns the error of such a dead letter.
 inline std::string why_untimely(const shoal_record& record, std::int64_t watermark_ms) {
   if (record.timing == SHOAL_TIMING_NONE)
     return "the record has no timestamp: let its producer set one, or give the source time = \"message\"";
-  return fmt::format(
-      "its time is {} ms below the watermark: a greater lateness or idle_after prevents this; only a reset "
-      "of the pipeline counts it in its window; if its handler checks ctx.is_timed(), late_records = \"run\" "
-      "lets a replay run it untimed",
-      watermark_ms - record.event_time_ms);
+  return why_late(watermark_ms - record.event_time_ms);
 }
 
 }  // namespace shoal::lanes

@@ -22,6 +22,7 @@ ReplayedLetter::ReplayedLetter(Letter read, Target to) : letter(std::move(read))
 void ReplayedLetter::set_prepared(const shoal_record& prepared) {
   record_->timing = prepared.timing;
   record_->event_time_ms = prepared.event_time_ms;
+  record_->behind = prepared.behind;
   if (is_null(prepared.body)) return;
   body_ = to_view(prepared.body);
   record_->body = to_bytes(body_);

@@ -1,5 +1,6 @@
 #include "host/engine/turns/stored_record.hpp"
 
+#include "journal/event_time.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -28,7 +29,8 @@ void put_record_fields(Sink& sink, const shoal_record& record) {
     put_nullable_bytes(sink, bytes);
   sink.put(record.message);
   sink.put(record.timing);
-  if (record.timing != SHOAL_TIMING_NONE) journal::put_signed(sink, record.event_time_ms);
+  if (record.timing != SHOAL_TIMING_NONE)
+    journal::put_event_time(sink, record.event_time_ms, journal::Behind(record.behind));
   shoal_header header{};
   for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i) {
     put_nullable_bytes(sink, header.name);
@@ -61,7 +63,9 @@ StoredRecord::StoredRecord(std::string_view bytes) {
     *field = take_nullable_bytes(fields);
   abi_.message = static_cast<std::uint32_t>(fields.number());
   abi_.timing = static_cast<shoal_timing>(fields.number());
-  if (abi_.timing != SHOAL_TIMING_NONE) abi_.event_time_ms = fields.signed_number();
+  journal::Behind behind;
+  if (abi_.timing != SHOAL_TIMING_NONE) abi_.event_time_ms = journal::read_event_time(fields, behind);
+  abi_.behind = behind.bits();
   abi_.state = this;
   abi_.header = header_of;
   is_valid_ = fields.ok();

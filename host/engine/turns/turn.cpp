@@ -1,5 +1,6 @@
 #include "host/engine/turns/turn.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "host/engine/turns/turn_effects.hpp"
@@ -87,6 +88,20 @@ shoal_status Turn::check_row_budget() {
   explain_delay(
       "the host's memory for rows and reminders is full: raise node.row_memory_percent or the memory limit");
   return SHOAL_STATUS_RETRY;
+}
+
+// Stashed input is judged when it runs again. A handler may fail because it has found no window.
+bool Turn::turns_out_late(shoal_status status) {
+  const bool has_ended = status == SHOAL_STATUS_OK || (status == SHOAL_STATUS_FAILED && !is_delayed_);
+  if (has_ended && verdict_ == Verdict::open && !stashes() && !dead_lettered_) verdict_ = Verdict::late;
+  return is_late();
+}
+
+void Turn::carry_watermark(EnvelopeParts& message) {
+  if (ask_reply() != nullptr) message.behind = ask_reply()->behind;
+  if (!is_behind()) return;
+  message.behind = journal::Behind::of(abi_.event_time_ms, abi_.watermark_ms, if_late_);
+  if (std::ranges::count(downstream_, message.type) > 0 && !message.only_if_active) accept();
 }
 
 management::TraceContext Turn::incoming_trace() const {

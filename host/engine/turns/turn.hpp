@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -103,7 +104,25 @@ class Turn {
   // Sets the shard count of the entity's type.
   void set_shard_count(std::uint32_t count) { abi_.shard_count = count; }
   // Called after `begin` if the entity's type is timed.
-  void set_timing(shoal_timing timing) { abi_.timing = timing; }
+  void set_timing(shoal_timing timing) {
+    abi_.timing = timing;
+    abi_.watermark_ms = abi_.event_time_ms;
+  }
+  // Called next if the timed input is below `watermark_ms`. The turn is then late unless it accepts the
+  // input, or tells one of the `downstream` types, which must outlive it.
+  void set_behind(std::int64_t watermark_ms, journal::Behind::IfLate if_late,
+                  std::span<const TypeNumber> downstream) {
+    abi_.watermark_ms = watermark_ms;
+    if_late_ = if_late;
+    downstream_ = downstream;
+  }
+  bool is_behind() const {
+    return abi_.timing == SHOAL_TIMING_TIMED && abi_.watermark_ms > abi_.event_time_ms;
+  }
+  // Requires: `is_behind()`.
+  bool runs_if_late() const { return if_late_ == journal::Behind::IfLate::run; }
+  // Whether the outcome was RETRY because the input is late.
+  bool is_late() const { return verdict_ == Verdict::late; }
   // The event time of the turn's tells and asks. In a timed type, it has to be one that holds the watermark.
   std::int64_t sent_time_ms() const {
     if (abi_.timing != SHOAL_TIMING_UNTIMED) return abi_.event_time_ms;
@@ -189,6 +208,8 @@ class Turn {
   bool is_delayed() const { return is_delayed_; }
   // Returns the outcome of a handler that has returned `status`.
   shoal_status outcome(shoal_status status) {
+    if (is_behind() && turns_out_late(status)) [[unlikely]]
+      return SHOAL_STATUS_RETRY;
     if (status != SHOAL_STATUS_OK) return is_delayed_ ? shoal_status{SHOAL_STATUS_RETRY} : status;
     return durable_ != nullptr && durable_->changes_rows_or_reminders() ? check_row_budget() : status;
   }
@@ -247,6 +268,9 @@ class Turn {
   friend struct TurnEffects;
   friend struct MessageEffects;
 
+  // Whether an entity takes input that is behind the watermark.
+  enum class Verdict : std::uint8_t { open, accepted, late };
+
   // SplitMix64 (Steele, Lea, Flood 2014): one addition and a finalizer per turn.
   std::uint64_t next_random() {
     std::uint64_t z = (random_state_ += 0x9e3779b97f4a7c15U);
@@ -258,6 +282,11 @@ class Turn {
   void copy_call(const Turn& other);
   void reset();
   shoal_status check_row_budget();
+  void accept() {
+    if (verdict_ == Verdict::open) verdict_ = Verdict::accepted;
+  }
+  bool turns_out_late(shoal_status status);
+  void carry_watermark(EnvelopeParts& message);
   // Every effect that sends calls this first, to set the rollback mark.
   void begin_sending() {
     if (!sends_) mark_ = mark_now();
@@ -298,7 +327,10 @@ class Turn {
   std::vector<shoal_header> headers_;         // a buffer for an emitted record's headers, reused
   std::optional<std::size_t> answer_at_;      // the offset of `answer()` in the outgoing messages
   management::TraceContext::Text traceparent_{};
+  std::span<const TypeNumber> downstream_;
   shoal_status replied_status_ = SHOAL_STATUS_OK;
+  journal::Behind::IfLate if_late_ = journal::Behind::IfLate::refuse;
+  Verdict verdict_ = Verdict::open;
   bool sends_ = false;
   bool changed_ = false;
   bool answered_ = false;
@@ -318,6 +350,7 @@ inline void Turn::reset() {
   if (changed_) changes_.clear();
   answer_at_.reset();
   replied_status_ = SHOAL_STATUS_OK;
+  verdict_ = Verdict::open;
   sends_ = false;
   changed_ = false;
   answered_ = false;

@@ -201,13 +201,19 @@ struct TurnEffects {
 
   static shoal_status set_alarm(const shoal_turn* abi, std::int64_t time_ms) {
     if (!legal(abi, SHOAL_EFFECT_SET_ALARM)) return SHOAL_STATUS_WRONG_PHASE;
-    const Turn& turn = of(abi);
+    Turn& turn = of(abi);
     if (abi->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
     if (time_ms < abi->event_time_ms || !turn.entity_.type->behaviour.takes_alarms())
       return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (time_ms < abi->watermark_ms) {
+      turn.verdict_ = Turn::Verdict::late;
+      return SHOAL_STATUS_INVALID_ARGUMENT;
+    }
     turn.durable_->set_alarm(to_view(abi->entity_id), time_ms);
     return SHOAL_STATUS_OK;
   }
+
+  static void accept(const shoal_turn* abi) { of(abi).accept(); }
 
   static std::uint64_t origin(const shoal_turn* abi) { return origin_hash_of(of(abi)); }
 
@@ -321,6 +327,7 @@ const shoal_effects& turn_effects() {
       TurnEffects::row_erase,
       TurnEffects::set_alarm,
       TurnEffects::origin,
+      TurnEffects::accept,
   };
   return effects;
 }

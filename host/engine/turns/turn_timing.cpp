@@ -34,38 +34,36 @@ std::optional<SendingEntity> sending_entity_of(const Turn& turn) {
   return SendingEntity{sender->type->number, letter.header(letter_header::sender_id).value_or("")};
 }
 
-}  // namespace
-
-// Punctual input holds the watermark until it has run, so the answer is the same after any wait.
-shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
+bool is_timed_input(const Turn& turn, std::span<const TypeNumber> upstream) {
   const shoal_turn& abi = *turn.abi();
-  if (abi.phase == SHOAL_PHASE_ALARM) return SHOAL_TIMING_TIMED;
-  if (abi.phase != SHOAL_PHASE_RECEIVE || abi.event_time_ms < std::max<std::int64_t>(watermark_ms, 0))
-    return SHOAL_TIMING_UNTIMED;
-  if (abi.record != nullptr)
-    return abi.record->timing == SHOAL_TIMING_TIMED ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
+  if (abi.phase != SHOAL_PHASE_RECEIVE || abi.event_time_ms < 0 || turn.input().is_late) return false;
+  if (abi.record != nullptr) return abi.record->timing == SHOAL_TIMING_TIMED;
   const auto sender = sending_entity_of(turn);
-  return sender && std::ranges::count(upstream, sender->type) > 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
+  return sender && std::ranges::count(upstream, sender->type) > 0;
 }
 
-bool refuse_late_input(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
-  if (const shoal_record* record = turn.abi()->record) {
-    if (turn.ask_reply() != nullptr || !is_record_late(*record, watermark_ms)) return false;
-    const Envelope* tell = turn.message();
-    if (tell != nullptr && tell->is_forward() && ForwardedRecord(to_view(tell->body())).runs_if_late())
-      return false;
-    turn.set_error(why_untimely(*record, watermark_ms));
-    return true;
-  }
-  const auto sender = sending_entity_of(turn);
-  if (!sender || std::ranges::count(upstream, sender->type) == 0) return false;
-  const std::int64_t time_ms = turn.message()->event_time_ms();
-  if (time_ms < 0 || time_ms >= watermark_ms) return false;
-  turn.set_error(
-      fmt::format("the tell's event time is {} ms below its shard's watermark, so its windows may "
-                  "have closed: discard it, or reset the pipeline to process all input again",
-                  watermark_ms - time_ms));
-  return true;
+}  // namespace
+
+// Input holds the shard's watermark at its own until it has run, so the answer is the same after any wait.
+// The shard's is higher only for a replayed dead letter, and for a source or an upstream type that was added
+// later.
+void time_turn(Turn& turn, const TimedNeighbours& neighbours, std::int64_t watermark_ms) {
+  const shoal_turn& abi = *turn.abi();
+  if (abi.phase == SHOAL_PHASE_ALARM) return turn.set_timing(SHOAL_TIMING_TIMED);
+  if (!is_timed_input(turn, neighbours.upstream)) return turn.set_timing(SHOAL_TIMING_UNTIMED);
+  turn.set_timing(SHOAL_TIMING_TIMED);
+  const Envelope* tell = turn.message();
+  const journal::Behind behind = abi.record != nullptr ? journal::Behind(abi.record->behind) : tell->behind();
+  if (behind.empty() && abi.event_time_ms >= watermark_ms) [[likely]]
+    return;
+  const bool runs =
+      tell != nullptr && tell->is_forward() && ForwardedRecord(to_view(tell->body())).runs_if_late();
+  turn.set_behind(std::max(behind.watermark_ms(abi.event_time_ms), watermark_ms),
+                  runs ? journal::Behind::IfLate::run : behind.if_late(), neighbours.downstream);
+}
+
+TurnResult refuse_late(Turn& turn) {
+  return turn.refuse(DeadLetterReason::late, why_late(turn.abi()->watermark_ms - turn.abi()->event_time_ms));
 }
 
 std::uint64_t origin_hash_of(const Turn& turn) {

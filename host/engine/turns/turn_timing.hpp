@@ -9,12 +9,16 @@
 
 namespace shoal::lanes {
 
-// `watermark_ms` is the shard's input watermark. Requires: the turn has begun, and is in its first phase.
-shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms);
+struct TimedNeighbours {
+  std::span<const TypeNumber> upstream;
+  std::span<const TypeNumber> downstream;
+};
 
-// Whether the turn would handle timed input below the watermark: an upstream tell, a record forwarded from a
-// new source that refuses late ones, or a replayed one that had to wait. If so, it sets the turn's error.
-bool refuse_late_input(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms);
+// `watermark_ms` is the shard's input watermark. Requires: the turn has begun, and is in its first phase.
+void time_turn(Turn& turn, const TimedNeighbours& neighbours, std::int64_t watermark_ms);
+
+// Makes the input a dead letter. Requires: `turn.is_behind()`.
+TurnResult refuse_late(Turn& turn);
 
 // Implements shoal_effects.origin. Modules store the result, so the hash function must not change.
 std::uint64_t origin_hash_of(const Turn& turn);

@@ -125,6 +125,12 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
                           "type {} is event-sourced, but its handlers change its state directly", type.name),
                       .type = type.name});
   }
+  if (const std::uint64_t reordered = type.sum(&lanes::TypeCounters::reordered); reordered > 0) {
+    issues.push_back({.code = "records_reordered",
+                      .message = fmt::format("type {}: at least {} of its records have run out of order",
+                                             type.name, reordered),
+                      .type = type.name});
+  }
   if (std::string failure = worker_failure(type); !failure.empty())
     issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
   if (const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked); blocked > 0) {

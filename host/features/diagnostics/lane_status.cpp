@@ -84,6 +84,7 @@ void add_type_statuses(const HostParts& host, management::Status& status) {
     one.reminders = type->sum(&lanes::TypeCounters::reminders);
     one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
     one.gate_waits_total = type->sum(&lanes::TypeCounters::gate_waits);
+    one.reordered_total = type->sum(&lanes::TypeCounters::reordered);
     one.expired_total = type->sum(&lanes::TypeCounters::expired);
     one.rows = type->sum(&lanes::TypeCounters::rows);
     one.row_memory_bytes = type->sum(&lanes::TypeCounters::row_bytes);

@@ -36,12 +36,16 @@ management::HealthIssue held_watermark_issue(const management::WatermarkStatus& 
   return issue;
 }
 
-management::HealthIssue late_records_issue(const management::SourceTimeStatus& source) {
+management::HealthIssue late_records_issue(const std::string& type, std::uint64_t total,
+                                           const management::SourceTimeStatus& source) {
   return {.code = "late_records",
-          .message = bad_time_message(source, source.late_total, "below the watermark"),
-          .cause = fmt::format("the largest disorder is {} ms, and the lateness is {} ms",
-                               source.disorder_max_ms, source.lateness_ms),
-          .type = source.type};
+          .message =
+              fmt::format("type {} has had {} late input{} on this host", type, total, total == 1 ? "" : "s"),
+          .cause = source.late_total == 0
+                       ? "their windows had closed"
+                       : fmt::format("in source {}, the largest disorder is {} ms, and the lateness is {} ms",
+                                     source.source, source.disorder_max_ms, source.lateness_ms),
+          .type = type};
 }
 
 management::HealthIssue no_time_records_issue(const management::SourceTimeStatus& source) {

@@ -13,7 +13,9 @@ namespace shoal::control {
 management::HealthIssue held_watermark_issue(const management::WatermarkStatus& type,
                                              const std::string& about, const HoldFinding& finding);
 
-management::HealthIssue late_records_issue(const management::SourceTimeStatus& source);
+// `source` is the one of the type's pipeline with the most records behind the watermark on this host, if any.
+management::HealthIssue late_records_issue(const std::string& type, std::uint64_t total,
+                                           const management::SourceTimeStatus& source);
 management::HealthIssue no_time_records_issue(const management::SourceTimeStatus& source);
 management::HealthIssue future_records_issue(const management::SourceTimeStatus& source);
 // `timestamp` is the last Kafka timestamp or the watermark of `partition`, which is TOPIC/NUMBER.

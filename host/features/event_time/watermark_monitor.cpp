@@ -35,29 +35,43 @@ management::SourceTimeStatus time_status_of(const WatermarkRound& round, const c
   return status;
 }
 
-void check_bad_times(WatermarkRound& round, const config::Source& source,
-                     const management::SourceTimeStatus& status) {
-  const auto warn_if_recent = [&](std::uint64_t total, management::HealthIssue issue) {
-    const WatermarkRound::Change change =
-        round.follow(source.name + " " + issue.code, static_cast<std::int64_t>(total));
-    if (total > 0 && round.now_ms - change.at_ms < bad_time_warning_ms)
-      round.findings.warnings.push_back(std::move(issue));
-  };
-  if (source.time.late_records != config::LateRecords::run)
-    warn_if_recent(status.late_total, late_records_issue(status));
-  warn_if_recent(status.no_time_total, no_time_records_issue(status));
-  warn_if_recent(status.future_total, future_records_issue(status));
+void warn_if_recent(WatermarkRound& round, const std::string& subject, std::uint64_t total,
+                    management::HealthIssue issue) {
+  const WatermarkRound::Change change =
+      round.follow(subject + " " + issue.code, static_cast<std::int64_t>(total));
+  if (total > 0 && round.now_ms - change.at_ms < bad_time_warning_ms)
+    round.findings.warnings.push_back(std::move(issue));
 }
 
-// If all times are in seconds, no record is late and the watermark advances, but it stays in 1970.
+// Input turns out to be late in its turn, which may be in a later stage, or on another host than its
+// partition.
+void check_late_input(WatermarkRound& round, const lanes::OpenType& type) {
+  std::uint64_t total = 0;
+  for (const auto& of_lane : type.counters)
+    total += of_lane->dead_letters[static_cast<std::size_t>(lanes::DeadLetterReason::late)];
+  if (total == 0) return;
+  const config::Pipeline pipeline = config::pipeline_of(round.config, type.name);
+  management::SourceTimeStatus worst;
+  for (const management::SourceTimeStatus& source : round.findings.status.sources) {
+    if (source.late_total > worst.late_total && std::ranges::binary_search(pipeline.sources, source.source))
+      worst = source;
+  }
+  warn_if_recent(round, type.name, total, late_records_issue(type.name, total, worst));
+}
+
+// If all times are in seconds, no record is late and the watermark advances, but it stays in 1970. So it does
+// with any other message time that is not in Unix milliseconds, such as a device's uptime.
 void check_timestamp_unit(WatermarkRound& round, const config::Source& source) {
+  constexpr std::int64_t end_of_1970_ms = 31'536'000'000;
+  constexpr std::int64_t year_2000_ms = 946'684'800'000;
   const std::chrono::milliseconds unix_now(process::unix_ms());
   for (const LagMonitor::PartitionReport& report : round.partitions) {
     if (report.source != source.name || !report.is_read_here) continue;
     const std::int64_t timestamp = report.counters->last_timestamp;
     const std::int64_t watermark_ms = report.counters->watermark_ms;
     const std::int64_t time = is_in_seconds(timestamp, unix_now) ? timestamp : watermark_ms;
-    if (!is_in_seconds(time, unix_now)) continue;
+    const bool is_implausible = time > 0 && time < end_of_1970_ms && timestamp > year_2000_ms;
+    if (!is_in_seconds(time, unix_now) && !is_implausible) continue;
     const std::string partition = fmt::format("{}/{}", report.topic, report.partition);
     return round.findings.warnings.push_back(timestamps_in_seconds_issue(source, partition, time));
   }
@@ -84,7 +98,8 @@ void check_alignment(WatermarkRound& round, WatermarkHolds& holds, const config:
 
 void examine_source(WatermarkRound& round, WatermarkHolds& holds, const config::Source& source) {
   management::SourceTimeStatus status = time_status_of(round, source);
-  check_bad_times(round, source, status);
+  warn_if_recent(round, source.name, status.no_time_total, no_time_records_issue(status));
+  warn_if_recent(round, source.name, status.future_total, future_records_issue(status));
   check_timestamp_unit(round, source);
   const WatermarkRound::Change aligned =
       round.follow(source.name + " aligned", status.aligned_partitions > 0 ? 1 : 0);
@@ -111,6 +126,7 @@ void WatermarkMonitor::poll(const host_sharding::ShardingView* view, std::int64_
   for (const config::Source& source : current->sources) {
     if (source.time.is_on()) examine_source(round, holds, source);
   }
+  for (const auto& type : options_.types->all()) check_late_input(round, *type);
   history_ = std::move(round.history);
   const std::lock_guard lock(mutex_);
   findings_ = std::move(round.findings);

@@ -86,6 +86,16 @@ class Context {
     if (!is_timed()) [[unlikely]]
       throw EffectError(Status::unsupported, what, why_untimed());
   }
+  // The earliest time whose alarm cannot have fired. It is `event_time()`, unless the input is behind the
+  // watermark of its partition. Such input is late, and its turn is discarded, unless an operator or `accept`
+  // takes it, or the turn passes it on to a type downstream. Throws EffectError unless `is_timed()`.
+  Timestamp watermark() const {
+    require_timed("watermark()");
+    return Timestamp{Milliseconds{turn_.watermark_ms}};
+  }
+  // Declares that the input belongs to a result that is still open, because its alarm is not before
+  // `watermark()`. Operators do that for you.
+  void accept() { turn_.effects->accept(&turn_); }
   // Identifies the partition of this turn's record, or the entity that sent its reliable tell; otherwise 0.
   // Input from one origin arrives in order. The number is a hash that is the same in every run.
   std::uint64_t origin() const { return turn_.effects->origin(&turn_); }
@@ -347,7 +357,7 @@ class Context {
   // Schedules a call to `on_alarm` after all input with an event time up to `time`; later input may have run
   // too. An entity has one alarm, which keeps the earlier of its old and new time, so `on_alarm` has to set
   // the next one. An alarm is durable, and takes effect once. Throws EffectError unless `is_timed()`, or if
-  // `time` is before `event_time()`.
+  // `time` is before `watermark()`; from `event_time()` on, that makes the input late.
   void set_alarm(Timestamp time) {
     require_hook(type_.hooks.on_alarm, "set_alarm", "on_alarm");
     require_timed("set_alarm");

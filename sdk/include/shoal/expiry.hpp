@@ -14,6 +14,7 @@
 // An alarm never fires early, but later input may run before it. A deadline that passes is therefore reported
 // once, by either function. shoal/windows.hpp describes what all operators have in common.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -38,7 +39,7 @@ class Expiry : public detail::Operator {
     const Timestamp next = time + time_to_live;
     const std::optional<Timestamp> previous = deadline(ctx);
     if (previous >= next) return false;
-    ctx.set_alarm(next);
+    ctx.set_alarm(std::max(next, ctx.watermark()));
     put_preserving<stored_type>(rows(ctx).at(0), next.time_since_epoch().count(), {});
     return previous && *previous < time;
   }

@@ -41,7 +41,9 @@ struct JoinRow {
   bool matched = false;
   // The time, origin and arrival of the next partner, if the item has more than one turn can report.
   std::optional<std::tuple<std::int64_t, std::uint64_t, std::uint64_t>> next = {};
-  SHOAL_FIELDS(JoinRow, left, right, matched, next)
+  // An item behind the watermark is incoming at that watermark. This is how much earlier its own time is.
+  std::optional<std::int64_t> behind_ms = {};
+  SHOAL_FIELDS(JoinRow, left, right, matched, next, behind_ms)
 };
 
 }  // namespace detail
@@ -62,9 +64,10 @@ class Join : public detail::TimedQueues {
       fail("needs an interval with from <= to, both within 2^60 ms");
   }
 
-  // These store the item with the turn's event time.
-  void add_left(Context& ctx, const Left& item) const { add(ctx, {.left = item}); }
-  void add_right(Context& ctx, const Right& item) const { add(ctx, {.right = item}); }
+  // These store the item with the turn's event time. They return false, and do nothing, if it is so far
+  // behind the watermark that no partner can be waiting anymore.
+  bool add_left(Context& ctx, const Left& item) const { return add(ctx, {.left = item}); }
+  bool add_right(Context& ctx, const Right& item) const { return add(ctx, {.right = item}); }
 
   // For `on_alarm`. Calls `pair(const Left&, const Right&)` for each match, at the event time of its later
   // item. The other callbacks make it a left or an outer join: each gets the items of its side that have
@@ -89,8 +92,16 @@ class Join : public detail::TimedQueues {
   static constexpr int lefts = 1;
   static constexpr int rights = 2;
 
-  void add(Context& ctx, const Row& row) const {
-    enqueue(ctx, input_time(ctx), 0, detail::ValueView::of(row));
+  bool add(Context& ctx, Row row) const {
+    const Timestamp time = input_time(ctx);
+    if (const Milliseconds behind = ctx.watermark() - time; behind.count() > 0) {
+      const JoinInterval partners = partners_of(row.left ? lefts : rights);
+      if (behind > partners.to - std::min(partners.from, Milliseconds{0})) return false;
+      row.behind_ms = behind.count();
+      ctx.accept();
+    }
+    enqueue(ctx, ctx.watermark(), 0, detail::ValueView::of(row));
+    return true;
   }
 
   JoinInterval partners_of(int queue) const {
@@ -104,8 +115,10 @@ class Join : public detail::TimedQueues {
     auto own = entry.row.value_as<Row>(unknown);
     const int queue = own.left ? lefts : rights;
     const int other = own.left ? rights : lefts;
-    Position start{entry.position.time + partners_of(queue).from};
-    const Timestamp last = entry.position.time + partners_of(queue).to;
+    Position position = entry.position;
+    position.time -= Milliseconds{own.behind_ms.value_or(0)};
+    Position start{position.time + partners_of(queue).from};
+    const Timestamp last = position.time + partners_of(queue).to;
     if (const auto next = std::exchange(own.next, std::nullopt))
       start = {Timestamp{Milliseconds{std::get<0>(*next)}}, 0, std::get<1>(*next), std::get<2>(*next)};
 
@@ -125,7 +138,7 @@ class Join : public detail::TimedQueues {
     }
     counted(ctx, entry.row);
     erase(ctx, entry);
-    put_preserving(rows(ctx).at(unused_key(ctx, queue, entry.position)), own, unknown);
+    put_preserving(rows(ctx).at(unused_key(ctx, queue, position)), own, unknown);
   }
 
   Row mark_matched(Context& ctx, const Entry& entry) const {

@@ -3,6 +3,7 @@
 // std::invalid_argument for a duration that is out of range, so that the module is refused when it is loaded.
 
 #include <stdexcept>
+#include <string>
 
 #include "shoal/detail/operator.hpp"
 
@@ -64,8 +65,15 @@ constexpr Milliseconds window_length(Milliseconds length) {
 // Overlapping windows of length `size`, one of which starts every `step`, counted from the Unix epoch plus
 // `offset`. Closing a window merges all of its panes, so `size` is limited to 20,000 steps.
 constexpr detail::WindowShape<true> hopping(Milliseconds size, Milliseconds step, Milliseconds offset = {}) {
-  if (detail::window_length(size) < detail::window_length(step) || size / step > 20'000)
-    throw std::invalid_argument("hopping(size, step): the size must be 1 to 20,000 times the step");
+  constexpr int steps_max = 20'000;
+  if (detail::window_length(size) < detail::window_length(step))
+    throw std::invalid_argument("hopping(size, step): the size must not be below the step");
+  if (size / step > steps_max) {
+    throw std::invalid_argument(
+        "hopping(size, step): the size is limited to 20,000 steps: use a step of at least " +
+        std::to_string((size.count() + steps_max - 1) / steps_max) +
+        " ms, or keep a running total with InOrder, as docs/guide/windows.md shows under 'Sliding totals'");
+  }
   return {{size, step, (offset % step + step) % step}};
 }
 

@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <type_traits>
 #include <utility>
 
 #include "shoal/detail/change_callback.hpp"
@@ -34,6 +35,7 @@ namespace shoal {
 template <class Value>
 class Windows : public detail::WindowPanes {
   static constexpr bool can_merge = requires(Value & value, const Value& later) { value.merge(later); };
+  using Ignore = std::remove_const_t<decltype(ignore)>;
 
  public:
   using stored_type = Value;
@@ -47,22 +49,28 @@ class Windows : public detail::WindowPanes {
         "hopping and session windows need a value with the function void merge(const Value& later)");
   }
 
-  // Calls `change(Value&)` once, with the value for the turn's event time, which starts as `Value{}`. Throws
+  // Calls `change(Value&)` once, with the value for the turn's event time, which starts as `Value{}`. Returns
+  // false instead if the input is behind the watermark, and all of its windows have closed. Throws
   // std::logic_error if the entity has open windows of another shape.
-  template <class Change>
-  void add(Context& ctx, Change&& change) const {
+  //
+  // The other callbacks give early results. `replaced(Window)` gets the former bounds of each session that
+  // the input has extended or merged. Then `changed(Window, const Value&)` gets each window that has the
+  // input.
+  template <class Change, class Changed = Ignore, class Replaced = Ignore>
+  bool add(Context& ctx, Change&& change, const Changed& changed = ignore,
+           const Replaced& replaced = ignore) const {
     detail::check_changes<Change, Value>();
-    const Pane pane = pane_for(input_time(ctx));
-    if constexpr (can_merge) {
-      if (pane.grid.is_session()) return add_to_session(ctx, pane, change);
-    }
-    detail::RowAccess access = rows(ctx);
-    const std::optional<detail::RowView> row = access.at(pane.key()).find();
-    if (!row) open(ctx, pane);
+    std::optional<Pane> pane = pane_for(ctx);
+    if (!pane) return false;
     detail::PreservedFields unknown;
-    Value value = row ? row->value_as<Value>(unknown) : Value{};
-    change(value);
-    put_preserving(access, value, unknown);
+    std::optional<Value> value = pane->grid.is_session() ? take_sessions(ctx, *pane, unknown, replaced)
+                                                         : value_of_pane(ctx, *pane, unknown);
+    if (!value) return false;
+    if (ctx.watermark() > ctx.event_time()) ctx.accept();
+    change(*value);
+    put_preserving(rows(ctx).at(pane->key()), *value, unknown);
+    if constexpr (!std::is_same_v<Changed, Ignore>) report_changes(ctx, *pane, *value, changed);
+    return true;
   }
 
   // For `on_alarm`. Calls `report(Window, const Value&)` if a window is complete, and deletes that window.
@@ -82,8 +90,12 @@ class Windows : public detail::WindowPanes {
 
   // For any turn. Returns the value so far of the earliest open window that contains `time`, if any.
   std::optional<Value> get(const Context& ctx, Timestamp time) const {
-    const std::optional<OpenWindow> window = window_at(ctx, time);
-    return window ? value_in(ctx, *window) : std::nullopt;
+    for (auto window = window_near(ctx, time); window && window->span.start <= time;
+         window = first_window(ctx, window->next_start())) {
+      if (!window->span.contains(time)) continue;
+      if (std::optional<Value> value = value_in(ctx, *window)) return value;
+    }
+    return std::nullopt;
   }
 
   // For any turn. Calls `visit(Window, const Value&)` for each open window, oldest first, until it returns
@@ -100,7 +112,7 @@ class Windows : public detail::WindowPanes {
   std::optional<Value> value_in(const Context& ctx, const OpenWindow& window) const {
     std::optional<Value> value;
     for (std::optional<Pane> pane = window.first; pane; pane = pane_after(ctx, *pane, window.span.end)) {
-      if (pane->is_bookmark()) continue;
+      if (!pane->counts_in(window.span)) continue;
       if (!value) {
         value.emplace(pane->row.value_as<Value>());
       } else if constexpr (can_merge) {
@@ -112,28 +124,54 @@ class Windows : public detail::WindowPanes {
     return value;
   }
 
-  // An input overlaps at most two sessions. Extending one leaves its alarm, which `close` then moves.
-  template <class Change>
-  void add_to_session(Context& ctx, Pane session, Change& change) const {
-    const Timestamp time = session.span.start;
-    const auto overlapping = [&](Timestamp before) -> std::optional<Pane> {
-      const std::optional<Pane> pane = pane_before(ctx, before);
-      if (!pane || pane->span.end <= time) return std::nullopt;
+  Value value_of_pane(Context& ctx, const Pane& pane, detail::PreservedFields& unknown) const {
+    const std::optional<detail::RowView> row = rows(ctx).at(pane.key()).find();
+    if (row) return row->value_as<Value>(unknown);
+    open(ctx, pane);
+    return Value{};
+  }
+
+  // Extends `session` by the stored ones that it overlaps, and returns their merged value. Returns nullopt if
+  // it has closed and overlaps none. An extended session keeps its alarm, which `close` then moves.
+  template <class Replaced>
+  std::optional<Value> take_sessions(Context& ctx, Pane& session, detail::PreservedFields& unknown,
+                                     const Replaced& replaced) const {
+    const Window own = session.span;
+    const Timestamp own_end = session.window().start + session.grid.size;
+    std::optional<Value> value;
+    for (auto pane = pane_before(ctx, std::max(own.end, own.start + Milliseconds{1}));
+         pane && pane->span.end > own.start && pane->window().start < own_end;) {
       check_shape(*pane);
-      session.span = {std::min(time, pane->span.start), std::max(session.span.end, pane->span.end)};
-      return pane;
-    };
-    const std::optional<Pane> last = overlapping(session.span.end);
-    const std::optional<Pane> bridged =
-        last && last->span.start > time ? overlapping(last->span.start) : std::nullopt;
-    if (!last) open(ctx, session);
-    detail::PreservedFields unknown;
-    Value value = last ? (bridged ? bridged : last)->row.value_as<Value>(unknown) : Value{};
-    if (bridged) value.merge(last->row.value_as<Value>());
-    change(value);
-    put_preserving(rows(ctx).at(session.key()), value, unknown);
-    if (bridged) rows(ctx).at(bridged->key()).erase();
-    if (last && last->span != session.span) rows(ctx).at(last->key()).erase();
+      Value earlier = pane->row.template value_as<Value>(unknown = {});
+      if constexpr (can_merge) {
+        if (value) earlier.merge(*value);
+      }
+      value.emplace(std::move(earlier));
+      const Timestamp start = std::min(session.window().start, pane->window().start);
+      session.span = {std::min(session.span.start, pane->span.start),
+                      std::max(session.span.end, pane->span.end)};
+      session.shift = session.span.start - start;
+      const bool is_first = pane->span.start <= own.start;
+      if (!is_first || pane->key() != session.key()) {
+        rows(ctx).at(pane->key()).erase();
+        replaced(pane->window());
+      }
+      pane = is_first ? std::nullopt : pane_before(ctx, pane->span.start);
+    }
+    if (value || own.start == own.end) return value;
+    open(ctx, session);
+    return Value{};
+  }
+
+  template <class Changed>
+  void report_changes(const Context& ctx, const Pane& pane, const Value& value,
+                      const Changed& changed) const {
+    if (!pane.grid.overlaps()) return void(changed(pane.window(), value));
+    for (Timestamp start = pane.window().start + pane.shift; start <= pane.span.start;
+         start += pane.grid.step) {
+      const OpenWindow window{{start, start + pane.grid.size}, pane_from(ctx, start).value()};
+      changed(window.span, value_in(ctx, window).value());
+    }
   }
 };
 

@@ -17,7 +17,8 @@ shoal_test(sdk_preserved_fields_test LABEL unit SOURCES preserved_fields_test.cp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_rows_test LABEL unit SOURCES rows_test.cpp row_keys_test.cpp allocations.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
-shoal_test(sdk_operator_test LABEL unit SOURCES operator_test.cpp operator_oracle_test.cpp allocations.cpp
+shoal_test(sdk_operator_test LABEL unit SOURCES operator_test.cpp operator_oracle_test.cpp
+           late_input_test.cpp allocations.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_module_test LABEL unit SOURCES module_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_schema_test LABEL unit SOURCES schema_test.cpp

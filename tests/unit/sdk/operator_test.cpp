@@ -41,9 +41,7 @@ TEST_F(TimedKit, ClosesAWindowAtItsEndAndRefusesLateInput) {
   feed({0});
   advance(9);
   EXPECT_EQ(kit.alarm("key"), at(9));
-  EXPECT_THAT(feed({8}), HasSubstr("is late"));
   EXPECT_THAT(feed({-1}), HasSubstr("has no time"));
-  EXPECT_EQ(kit.tell("key", "item", encode(json, Item{}), at(8)).status, Status::dead_letter);
   EXPECT_TRUE(kit.tell("key", "item", encode(json, Item{}), at(9)).ok());
   EXPECT_EQ(kit.describe_rows("key").at(0),
             R"({"map":"windows","key":[0,10,10,10,0],"value":{"all":[0,0]}})");
@@ -51,6 +49,8 @@ TEST_F(TimedKit, ClosesAWindowAtItsEndAndRefusesLateInput) {
   advance(10);
   EXPECT_EQ(closed, (Outputs{{0, 10, 2}}));
   EXPECT_TRUE(kit.empty());
+  EXPECT_THAT(feed({8}), HasSubstr("is late"));
+  EXPECT_EQ(kit.tell("key", "item", encode(json, Item{}), at(9)).status, Status::dead_letter);
 }
 
 TEST_F(TimedKit, AnUntimedTurnCanOnlyRead) {
@@ -60,7 +60,7 @@ TEST_F(TimedKit, AnUntimedTurnCanOnlyRead) {
   EXPECT_THAT(testkit::Kit("first").record("item", record_of({})).error,
               HasSubstr("set `time` in its sources"));
   testkit::Kit lenient("first", {.time = TimeFrom::message, .late_records = testkit::LateRecords::run});
-  lenient.advance_watermark(at(5));
+  lenient.advance_watermark(at(10));
   EXPECT_THAT(lenient.record("item", record_of({4})).error, HasSubstr("check ctx.is_timed()"));
   script.on_item = [](Context& ctx, const Operators& all, const Item&) {
     EXPECT_FALSE(all.windows.get(ctx, Timestamp::max()) || all.windows.get(ctx, Timestamp::min()));

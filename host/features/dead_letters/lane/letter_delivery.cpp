@@ -18,8 +18,8 @@ constexpr std::size_t letter_window_bytes = 1024 * 1024;  // in flight; half of 
 std::size_t letter_bytes_max() { return cluster::active_version() >= 2 ? records_body_bytes_max : 1'100'000; }
 
 std::optional<ShardId> shard_of_letter(const Letter& letter, Placement& placement) {
-  if (letter.kind == LetterKind::emit)
-    return letter.shard < placement.shard_count() ? std::optional(ShardId{letter.shard}) : std::nullopt;
+  // The type may have had more shards. Each of the present ones then has the letter's history.
+  if (letter.kind == LetterKind::emit) return ShardId{letter.shard % placement.shard_count()};
   if (!is_entity_id(letter.entity, placement)) return std::nullopt;
   return placement.home(to_bytes(letter.entity));
 }

@@ -93,8 +93,9 @@ OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
       hold = {tell, time_ms, journal::type_number(window.type), window.shard, "", window.first};
   }
   if (hold.time_ms <= output_ms) return hold;
-  if (const auto open = journal.asks().earliest(); open && open->event_time_ms < hold.time_ms)
-    hold = {.kind = ask, .time_ms = open->event_time_ms, .entity = std::string(open->asker_id)};
+  const auto open = journal.asks().earliest();
+  const std::int64_t ask_ms = open ? open->behind.watermark_ms(open->event_time_ms) : INT64_MAX;
+  if (ask_ms < hold.time_ms) hold = {.kind = ask, .time_ms = ask_ms, .entity = std::string(open->asker_id)};
   return hold;
 }
 

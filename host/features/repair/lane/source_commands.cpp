@@ -105,6 +105,7 @@ void SourceCommands::seek(SourceIndex source, const std::string& topic, Partitio
     return done(success());
   }
   if (const auto checked = check_log(*journal, outflow_); !checked) return done(checked.error());
+  ctx_.order_watch.clear();
   journal->seek(partition->source_number(), number, to, ctx_.options.clock.wall_ns());
   reader->seek(*partition, to);
   reply_after_commit(ctx_, outflow_, *journal, {}, [done](const Result<Reply>& reply) {

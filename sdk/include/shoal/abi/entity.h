@@ -68,6 +68,7 @@ typedef struct shoal_record {
   uint32_t message;      /* private to the host */
   shoal_timing timing;   /* private to the host */
   int64_t event_time_ms; /* private to the host */
+  uint64_t behind;       /* private to the host */
 } shoal_record;
 
 /* An id and a payload that the module chooses. The host passes them back unchanged with the reply, timer
@@ -260,11 +261,14 @@ typedef struct shoal_effects {
   shoal_status (*row_erase)(const struct shoal_turn* turn, shoal_bytes key);
   /* Schedules `on_alarm` for when the watermark exceeds `time_ms` (since the Unix epoch). An entity has one
    * alarm, which keeps the earlier time. Returns UNSUPPORTED unless the turn is TIMED, and INVALID_ARGUMENT
-   * if the time is before the turn's `event_time_ms`, or the type has no `on_alarm`. */
+   * if the time is before the turn's `event_time_ms`, or the type has no `on_alarm`. A time from there to
+   * below `watermark_ms` is refused likewise, and makes the input late. */
   shoal_status (*set_alarm)(const struct shoal_turn* turn, int64_t time_ms);
   /* Returns a hash of the topic and partition of this turn's record, or of the type and id of the sender of
    * its reliable tell; otherwise 0. It is the same on every host and in every run. Allowed in every phase. */
   uint64_t (*origin)(const struct shoal_turn* turn);
+  /* Declares that this turn's input belongs to a result that is still open. See `watermark_ms`. */
+  void (*accept)(const struct shoal_turn* turn);
 } shoal_effects;
 
 /* One call into a behaviour. */
@@ -284,6 +288,11 @@ typedef struct shoal_turn {
   /* Since the Unix epoch: the time of the Kafka record or alarm that has led to this turn, directly or
    * through tells, asks and replies; negative if there is none. */
   int64_t event_time_ms;
+  /* In a TIMED turn, the earliest time whose alarm cannot have fired. It exceeds `event_time_ms` only for a
+   * type with the flag JUDGES_LATENESS, if the input is behind the watermark of its partition. The host
+   * discards such a turn, and treats the input as late, unless the turn calls `accept`, or passes the input
+   * on towards a type downstream. */
+  int64_t watermark_ms;
 } shoal_turn;
 
 /* Values for shoal_message_type.flags. */
@@ -312,7 +321,11 @@ typedef struct shoal_event_type {
 typedef uint32_t shoal_execution;
 enum { SHOAL_EXECUTION_LANE = 0, SHOAL_EXECUTION_BLOCKING = 1 };
 
-enum { SHOAL_ENTITY_TYPE_ROWS = 1u }; /* shoal_entity_type.flags: its entities have rows */
+/* Values for shoal_entity_type.flags. */
+enum {
+  SHOAL_ENTITY_TYPE_ROWS = 1u,           /* its entities have rows */
+  SHOAL_ENTITY_TYPE_JUDGES_LATENESS = 2u /* its handlers respect shoal_turn.watermark_ms */
+};
 
 typedef uint32_t shoal_stop_reason;
 enum { SHOAL_STOP_REASON_STOPPED = 1, SHOAL_STOP_REASON_PASSIVATED = 2, SHOAL_STOP_REASON_SHUTDOWN = 3 };

@@ -485,8 +485,9 @@ struct EntityFunctions {
       type.save_as = &save_as;
     }
     if constexpr (Described<Behaviour>) type.describe = &describe;
+    type.flags = SHOAL_ENTITY_TYPE_JUDGES_LATENESS;
     if constexpr (has_rows) {
-      type.flags = SHOAL_ENTITY_TYPE_ROWS;
+      type.flags |= SHOAL_ENTITY_TYPE_ROWS;
       type.describe_row = &RowFunctions<Behaviour>::describe_row;
       type.parse_row_key = &RowFunctions<Behaviour>::parse_row_key;
       type.set_row = &RowFunctions<Behaviour>::set_row;

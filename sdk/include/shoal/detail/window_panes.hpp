@@ -2,11 +2,16 @@
 // WindowPanes is the part of shoal::Windows that does not depend on the type of its values.
 //
 // Each row holds the value of one pane. That is a whole window, except for hopping windows, which consist of
-// several. Panes never overlap. A row's key is [start, end, size, step, offset], so a window closes with the
-// shape that opened it, whichever version of the module runs by then.
+// several. Panes of different times never overlap. A row's key is [start, end, size, step, offset], so a
+// window closes with the shape that opened it, whichever version of the module runs by then.
 //
 // The panes of a closed hopping window may remain for later ones. A *bookmark*, which is a pane of length 0,
 // then precedes them, and has the start of the first window that is still open.
+//
+// Input behind the watermark must not reach a window that the watermark has passed, whether or not that
+// window has been reported. Its pane therefore has a *shift*, which is added to the key's offset. A hopping
+// pane with a shift has a row of its own, and is not part of its first windows. A session's pane begins at
+// the watermark, and the session that much earlier.
 
 #include <algorithm>
 #include <optional>
@@ -31,18 +36,26 @@ class WindowPanes : public Operator {
 
  protected:
   struct Pane {
-    stored_key key() const { return {span.start, span.end, grid.size, grid.step, grid.offset}; }
+    stored_key key() const { return {span.start, span.end, grid.size, grid.step, grid.offset + shift}; }
     bool is_bookmark() const { return span.start == span.end; }
 
     // The first window with this pane that starts at or after `from`.
     Window window(Timestamp from = Timestamp::min()) const {
-      if (!grid.overlaps()) return span;
+      if (!grid.overlaps()) return {span.start - shift, span.end};
       const Timestamp first = is_bookmark() ? span.start : grid.floor(span.start - grid.size) + grid.step;
       return {std::max(first, from), std::max(first, from) + grid.size};
     }
 
+    // Requires: the window overlaps the pane.
+    bool counts_in(Window one) const {
+      return !is_bookmark() &&
+             (shift.count() == 0 || !grid.overlaps() || one.start >= window().start + shift);
+    }
+    Timestamp due() const { return last_instant(window()) + (grid.overlaps() ? shift : Milliseconds{0}); }
+
     Window span;
     WindowGrid grid;
+    Milliseconds shift = {};
     RowView row = {};
   };
 
@@ -59,13 +72,20 @@ class WindowPanes : public Operator {
 
   static Timestamp last_instant(Window window) { return window.end - Milliseconds{1}; }
 
-  // The pane of an input. For a session, it has yet to be merged with those that it overlaps.
-  Pane pane_for(Timestamp time) const {
-    if (grid_.is_session()) return {{time, time + grid_.size}, grid_};
-    if (function_ == nullptr) return {grid_.pane_at(time), grid_};
-    const Window window = function_(time);
-    if (!window.contains(time)) fail("has a window function whose result does not contain the given time");
-    return {window, grid_};
+  // The pane of the turn's input, or nullopt if all of its windows have closed. That of a session has yet to
+  // be merged with those that it overlaps, and is empty if it cannot be a session of its own anymore.
+  std::optional<Pane> pane_for(const Context& ctx) const {
+    const Timestamp time = input_time(ctx);
+    const Timestamp watermark = ctx.watermark();
+    if (grid_.is_session())
+      return Pane{{watermark, std::max(watermark, time + grid_.size)}, grid_, watermark - time};
+    Pane pane{function_ == nullptr ? grid_.pane_at(time) : function_(time), grid_};
+    if (!pane.span.contains(time)) fail("has a window function whose result does not contain the given time");
+    if (watermark == time || pane.due() >= watermark) return pane;
+    if (!grid_.overlaps()) return std::nullopt;
+    const Timestamp first_open = grid_.floor(watermark - grid_.size) + grid_.step;
+    pane.shift = first_open - pane.window().start;
+    return first_open <= time ? std::optional(pane) : std::nullopt;
   }
 
   std::optional<Pane> pane_before(const Context& ctx, Timestamp start) const {
@@ -76,7 +96,7 @@ class WindowPanes : public Operator {
   }
   // The next pane, if it starts before `end`.
   std::optional<Pane> pane_after(const Context& ctx, const Pane& pane, Timestamp end) const {
-    if (pane.span.end >= end) return std::nullopt;
+    if (pane.span.end >= end && !pane.grid.overlaps()) return std::nullopt;
     const std::optional<Pane> next = pane_of(seek(ctx, SHOAL_SEEK_AFTER, pane.key()));
     return next && next->span.start < end ? next : std::nullopt;
   }
@@ -87,8 +107,8 @@ class WindowPanes : public Operator {
     return OpenWindow{pane->window(from), *pane};
   }
 
-  // The first open window that contains `time`.
-  std::optional<OpenWindow> window_at(const Context& ctx, Timestamp time) const {
+  // An open window that no window with `time` precedes.
+  std::optional<OpenWindow> window_near(const Context& ctx, Timestamp time) const {
     std::optional<OpenWindow> window = first_window(ctx);
     if (window && window->span.end <= time && time <= Timestamp{2 * time_span_max}) {
       const WindowGrid grid = window->first.grid;
@@ -96,7 +116,7 @@ class WindowPanes : public Operator {
           first_window(ctx, grid.overlaps() ? grid.floor(time - grid.size) + grid.step
                                             : pane_before(ctx, time + Milliseconds{1}).value().span.start);
     }
-    return window && window->span.contains(time) ? window : std::nullopt;
+    return window;
   }
 
   // Prepares for a pane that has no row yet.
@@ -107,7 +127,7 @@ class WindowPanes : public Operator {
         fail("has a window function whose windows overlap");
       if (const std::optional<Pane> previous = pane_before(ctx, pane.span.end)) check_shape(*previous);
     }
-    ctx.set_alarm(last_instant(pane.window()));
+    ctx.set_alarm(pane.due());
   }
 
   void check_shape(const Pane& stored) const {
@@ -134,7 +154,8 @@ class WindowPanes : public Operator {
   static std::optional<Pane> pane_of(const std::optional<RowView>& row) {
     if (!row) return std::nullopt;
     const auto [start, end, size, step, offset] = row->key_as<stored_key>();
-    return Pane{{start, end}, {size, step, offset}, *row};
+    const Milliseconds shift = step.count() == 0 ? offset : offset - offset % step;
+    return Pane{{start, end}, {size, step, offset - shift}, shift, *row};
   }
 
   WindowGrid grid_;

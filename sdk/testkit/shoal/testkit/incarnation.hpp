@@ -1,6 +1,7 @@
 #pragma once
 // An Incarnation is an active entity: its memory, its timers and its stash.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -16,7 +17,7 @@ namespace shoal::testkit {
 // A record, tell or ask that is to be delivered to an entity.
 struct Delivery {
   // The time at which it holds the watermark until it has run.
-  Timestamp hold() const { return is_timed ? *event_time : Timestamp::max(); }
+  Timestamp hold() const { return is_timed ? std::max(*event_time, watermark) : Timestamp::max(); }
 
   std::uint32_t message_index = 0;
   std::optional<std::string> body;
@@ -26,6 +27,7 @@ struct Delivery {
   std::optional<std::string> request_id;
   std::optional<Timestamp> event_time;
   bool is_timed = false;
+  Timestamp watermark;  // by which timed input is judged
   std::uint64_t origin = 0;
   bool from_record = false;
   // The remaining members apply to records only.

@@ -282,6 +282,7 @@ class Kit {
   Turn fire(const Due& due);
   Turn call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule);
   std::optional<Turn> time_record(const std::string& id, Delivery& delivery) const;
+  Turn receive_behind(const std::string& id, Delivery delivery, const Call& call);
   Turn deliver_from_upstream(const std::string& id, Delivery delivery);
   Timestamp input_watermark() const;
   bool fire_alarms(std::set<std::string>& failed, const std::function<void(Turn)>& take);
@@ -294,6 +295,7 @@ class Kit {
   TimeFrom time_;
   LateRecords late_records_;
   Timestamp watermark_;
+  std::optional<std::vector<std::string>> downstream_;  // outside a Pipeline, every type is
   AlarmTable alarms_;
   const shoal_entity_type* type_;
   void* type_instance_ = nullptr;

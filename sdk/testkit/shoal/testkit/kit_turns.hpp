@@ -77,6 +77,7 @@ SHOAL_DETAIL_KIT TurnEnvironment Kit::environment_of(Incarnation* entity) {
   environment.has_sink = [this](std::string_view sink) {
     return !sinks_ || std::find(sinks_->begin(), sinks_->end(), sink) != sinks_->end();
   };
+  environment.downstream = downstream_ ? &*downstream_ : nullptr;
   environment.is_open_ask = [this](std::uint64_t number) {
     const auto found = shared_->replies.find(number);
     return found != shared_->replies.end() && !found->second;
@@ -109,6 +110,7 @@ struct RecordView {
            {},
            0,
            SHOAL_TIMING_NONE,
+           0,
            0};
   }
   RecordView(const RecordView&) = delete;
@@ -138,6 +140,7 @@ SHOAL_DETAIL_KIT Turn Kit::run(Incarnation& entity, TurnStart start, const Call&
     if (start.phase != SHOAL_PHASE_REPLY) start.event_time = delivery->event_time;
     if (start.phase != SHOAL_PHASE_REPLY && delivery->is_timed) start.timing = SHOAL_TIMING_TIMED;
     start.origin = delivery->origin;
+    start.watermark = delivery->watermark;
   }
   recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
   TurnRecorder& recorder = *recorders_.back();
@@ -320,6 +323,8 @@ SHOAL_DETAIL_KIT Turn Kit::receive(const std::string& id, const Delivery& delive
         delivery.from_record ? recorder.abi()->record->value : recorder.lend(delivery.body);
     return type_->receive(type_instance_, slot, recorder.abi(), delivery.message_index, body);
   };
+  if (delivery.is_timed && delivery.watermark > *delivery.event_time)
+    return receive_behind(id, delivery, call);
   Turn turn = run(entity, start_of(SHOAL_PHASE_RECEIVE, id), call, &delivery);
   after(turn);
   return turn;

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <tuple>
+#include <utility>
 
 #include "shoal/testkit/kit.hpp"
 
@@ -30,22 +32,37 @@ SHOAL_DETAIL_KIT std::optional<Turn> Kit::time_record(const std::string& id, Del
   }
   delivery.event_time = Timestamp{Milliseconds{time_ms}};
   delivery.origin = origin_of(delivery.topic, std::to_string(delivery.partition));
-  delivery.is_timed = *delivery.event_time >= watermark_;
-  if (time_ms >= 0 && (delivery.is_timed || late_records_ == LateRecords::run)) return std::nullopt;
+  delivery.is_timed = true;
+  delivery.watermark = watermark_;
+  if (time_ms >= 0) return std::nullopt;
   refused.status = Status::dead_letter;
-  refused.error =
-      time_ms < 0 ? "the record has no time" : "the record is late: its time is below the watermark";
+  refused.error = "the record has no time";
   return refused;
 }
 
 SHOAL_DETAIL_KIT Turn Kit::deliver_from_upstream(const std::string& id, Delivery delivery) {
   delivery.is_timed = time_ != TimeFrom::none && delivery.event_time;
-  if (!delivery.is_timed || *delivery.event_time >= watermark_) return deliver(id, delivery);
-  Turn refused;
-  refused.entity_id = id;
-  refused.status = Status::dead_letter;
-  refused.error = "the tell is late: its time is below the watermark";
-  return refused;
+  delivery.watermark = watermark_;
+  return deliver(id, delivery);
+}
+
+// Runs input that is behind the watermark, and undoes the turn if it is late. Requires: the entity is active.
+SHOAL_DETAIL_KIT Turn Kit::receive_behind(const std::string& id, Delivery delivery, const Call& call) {
+  const std::optional<std::string> state = type_->save == nullptr ? std::nullopt : std::optional(save(id));
+  Turn turn = run(*entities_.at(id), start_of(SHOAL_PHASE_RECEIVE, id), call, &delivery);
+  if (!recorders_.back()->pending_effects.is_late) {
+    after(turn);
+    return turn;
+  }
+  if (state && *state != save(id)) {
+    Incarnation& changed = *entities_.at(id);
+    auto kept = std::pair(std::move(changed.timers), std::move(changed.stash));
+    require(load(id, type_->state_version, *state) == Status::ok,
+            "entity '" + id + "' cannot load its own state");
+    std::tie(entities_.at(id)->timers, entities_.at(id)->stash) = std::move(kept);
+  }
+  delivery.is_timed = false;
+  return late_records_ == LateRecords::run ? receive(id, delivery) : turn;
 }
 
 // As in a host, input that has yet to run holds the watermark.

@@ -81,6 +81,11 @@ class Pipeline {
       if (options.time.contains(type.name)) own.time = options.time.at(type.name);
       own.late_records = options.late_records;
       kits_.emplace(type.name, std::unique_ptr<Kit>(new Kit(shared_, type.name, own)));
+      std::vector<std::string>& downstream = kits_.at(type.name)->downstream_.emplace();
+      for (const auto& [receiver, senders] : upstream_) {
+        if (std::find(senders.begin(), senders.end(), type.name) != senders.end())
+          downstream.push_back(receiver);
+      }
     }
     require(!kits_.empty(), "the module has no entity types");
     for (const auto& [type, senders] : options.upstream) add_stage(type, 0);

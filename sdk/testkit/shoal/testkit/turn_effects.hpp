@@ -346,12 +346,15 @@ struct TurnEffects {
     if (turn->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
     if (time_ms < turn->event_time_ms || of(turn).environment_.type->on_alarm == nullptr)
       return SHOAL_STATUS_INVALID_ARGUMENT;
+    of(turn).pending_effects.is_late |= time_ms < turn->watermark_ms;
+    if (time_ms < turn->watermark_ms) return SHOAL_STATUS_INVALID_ARGUMENT;
     std::optional<Timestamp>& alarm = of(turn).pending_effects.alarm;
     alarm = std::min(alarm.value_or(Timestamp::max()), Timestamp{Milliseconds{time_ms}});
     return SHOAL_STATUS_OK;
   }
 
   static std::uint64_t origin(const shoal_turn* turn) { return of(turn).origin_; }
+  static void accept(const shoal_turn* turn) { of(turn).pending_effects.is_accepted = true; }
 
   static shoal_status passivate(const shoal_turn* turn) {
     if (const auto status = start(turn, SHOAL_EFFECT_PASSIVATE); status != SHOAL_STATUS_OK) return status;
@@ -450,7 +453,8 @@ struct TurnEffects {
                                            &row_put,
                                            &row_erase,
                                            &set_alarm,
-                                           &origin};
+                                           &origin,
+                                           &accept};
     return &effects;
   }
 };
@@ -475,6 +479,7 @@ inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& enviro
   abi_.shard_count = start.shard_count;
   abi_.timing = start.timing;
   abi_.event_time_ms = abi_time(start.event_time);
+  abi_.watermark_ms = std::max(abi_.event_time_ms, abi_time(start.watermark));
 }
 
 }  // namespace shoal::testkit

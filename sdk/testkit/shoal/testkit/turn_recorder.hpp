@@ -47,6 +47,8 @@ struct PendingEffects {
   bool unstash = false;
   std::vector<PendingReply> replies;
   std::optional<std::string> dead_letter;
+  bool is_accepted = false;
+  bool is_late = false;
 };
 
 // The inputs of a turn.
@@ -63,6 +65,7 @@ struct TurnStart {
   std::optional<std::string> request_id = {};
   std::uint32_t timing = SHOAL_TIMING_NONE;
   std::uint64_t origin = 0;
+  Timestamp watermark = {};
 };
 
 inline std::int64_t abi_time(std::optional<Timestamp> time) {
@@ -80,6 +83,7 @@ struct TurnEnvironment {
   std::function<std::uint64_t()> next_ask_number;
   std::function<void(const std::string& rule)> misused;  // reports an ABI violation, possibly after the turn
   std::function<Rows&(const std::string& id)> rows_of;
+  const std::vector<std::string>* downstream = nullptr;  // null stands for all types
   const shoal_entity_type* type = nullptr;
   const Replicas* replicas = nullptr;
 };
@@ -109,6 +113,12 @@ class TurnRecorder {
     ended_ = true;
     loans_.clear();
     decoded_.clear();
+    if (abi_.phase == SHOAL_PHASE_RECEIVE && abi_.timing == SHOAL_TIMING_TIMED &&
+        abi_.watermark_ms > abi_.event_time_ms && turns_out_late(status)) {
+      pending_effects.is_late = true;
+      status = SHOAL_STATUS_DEAD_LETTER;
+      turn.error = "the input is late: it is behind the watermark, and no open window has taken it";
+    }
     if (rows_ && status != SHOAL_STATUS_OK) rows_->undo();
     rows_.reset();
     abi_.record = nullptr;
@@ -121,6 +131,20 @@ class TurnRecorder {
 
  private:
   friend struct TurnEffects;
+
+  bool turns_out_late(shoal_status status) const {
+    const std::vector<std::string>* const downstream = environment_.downstream;
+    const auto is_downstream = [downstream](const Message& tell) {
+      return downstream == nullptr || std::count(downstream->begin(), downstream->end(), tell.type) > 0;
+    };
+    if ((environment_.type->flags & SHOAL_ENTITY_TYPE_JUDGES_LATENESS) == 0) return true;
+    const bool is_taken = pending_effects.is_accepted || pending_effects.stash ||
+                          pending_effects.dead_letter ||
+                          std::any_of(turn.tells.begin(), turn.tells.end(), is_downstream) ||
+                          (!turn.asks.empty() && (downstream == nullptr || !downstream->empty()));
+    return pending_effects.is_late ||
+           ((status == SHOAL_STATUS_OK || status == SHOAL_STATUS_FAILED) && !is_taken);
+  }
 
   const TurnEnvironment& environment_;
   shoal_turn abi_{};

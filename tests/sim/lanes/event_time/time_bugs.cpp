@@ -86,6 +86,11 @@ std::int64_t TimeBugs::time_of(std::size_t index) {
   return input.time_ms;
 }
 
+std::int64_t TimeBugs::watermark_of(const shoal_turn& turn, std::size_t stage) const {
+  if (!run_.has(tell_omits_watermark) || turn.record != nullptr) return turn.watermark_ms;
+  return lane_->find_shard(type_of(stage), ShardId{turn.shard})->journal()->watermarks().input_ms();
+}
+
 bool TimeBugs::is_late_at_receiver(const Input& input) const {
   if (!run_.has(late_at_receiver)) return false;
   return std::ranges::any_of(partitions_of(*lane_, run_.plan), [&input](const lanes::LanePartition* own) {
@@ -140,7 +145,7 @@ std::int64_t TimeBugs::output_ms(lanes::ShardJournal& journal) const {
   if (const auto alarm = journal.reminders().earliest_alarm(); alarm && !run_.has(ignores_alarms))
     least_ms = std::min(least_ms, alarm->time_ms);
   if (const auto ask = journal.asks().earliest(); ask && !run_.has(ignores_asks))
-    least_ms = std::min(least_ms, ask->event_time_ms);
+    least_ms = std::min(least_ms, ask->behind.watermark_ms(ask->event_time_ms));
   for (const auto& [target, window] : journal.tells().windows().all()) {
     if (!window.forwards() && !run_.has(ignores_unacknowledged))
       least_ms = std::min(least_ms, window.queue.earliest_ms());

@@ -29,6 +29,7 @@ class TimeBugs {
   void begin_round(lanes::Lane& lane);
   // Returns the time by which the lane is about to judge the input with this index.
   std::int64_t time_of(std::size_t index);
+  std::int64_t watermark_of(const shoal_turn& turn, std::size_t stage) const;
   bool is_late_at_receiver(const Input& input) const;
 
  private:

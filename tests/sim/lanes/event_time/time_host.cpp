@@ -82,6 +82,7 @@ lanes::TypePolicy TimeHost::policy_of(std::size_t stage) const {
   constexpr std::int64_t latency_ns = 50 * lanes::ns_per_ms;
   if (plan.has_kafka_log) policy.intervals = {latency_ns, latency_ns, latency_ns};
   if (stage > 0) policy.upstream = {type_of(stage - 1)};
+  if (stage + 1 < stages.size()) policy.downstream = {type_of(stage + 1)};
   policy.pipeline = {type_of(0), type_of(1), type_of(2)};
   policy.source_count = static_cast<std::uint32_t>(std::ranges::count(plan.topics, stage, &Topic::stage));
   policy.may_forward = plan.forwards && policy.source_count > 0 && !run_.has(TimeBug::own_partitions_only);

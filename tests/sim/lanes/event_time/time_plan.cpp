@@ -15,6 +15,13 @@ constexpr std::int64_t jitter_ms_max = 500;
 
 }  // namespace
 
+std::uint64_t TimePlan::key_at(const Input& input, std::size_t stage) const {
+  std::uint64_t key = input.key;
+  for (std::size_t next = topics[input.topic].stage + 1; next <= stage; ++next)
+    key %= stages.at(next).key_count;
+  return key;
+}
+
 std::string result_text(std::size_t stage, std::uint64_t key, std::int64_t end_ms, std::uint64_t sum) {
   return fmt::format("{}/{} until {}: {}", stages.at(stage).name, key, end_ms, sum);
 }
@@ -32,7 +39,8 @@ TimePlan::TimePlan(Chance& chance)
       waiting_bytes_max(!stashes && chance.once_in(3) ? 600 : SIZE_MAX),
       checkpoint_bytes(chance.once_in(3) ? 100'000 : 300),
       steps_a_fault(20 + chance.below(100)),
-      growth_ms(start_ms + draw_ms(chance, 3'000)) {
+      growth_ms(start_ms + draw_ms(chance, 3'000)),
+      takes_behind(growth_ms % 4 != 0) {  // another draw would change the seeds that have found bugs
   time.kind = chance.once_in(3) ? config::RecordTime::timestamp : config::RecordTime::message;
   time.lateness_ms = 100 * draw_ms(chance, 4);
   if (chance.once_in(3)) time.late_records = config::LateRecords::run;
@@ -77,6 +85,9 @@ void TimePlan::write_partition(Chance& chance, std::size_t topic, std::uint32_t 
     if (time.kind == config::RecordTime::message && chance.once_in(50))
       input.time_ms = std::min(input.timestamp_ms + 1'000, input_end_ms - 1);
     input.is_ignored = chance.once_in(8);
+    input.stage = topics[topic].stage;
+    if (takes_behind && input.written_ms % 2 == 0)
+      input.stage += static_cast<std::size_t>(input.written_ms) % (stages.size() - input.stage);
     inputs.push_back(input);
   }
   if (time.idle_after_ms) return;
@@ -90,9 +101,12 @@ std::vector<std::size_t> TimePlan::judge_inputs() {
   std::vector<std::size_t> punctual;
   std::int64_t watermark_ms = 0;
   for (std::size_t index = 0; index < inputs.size(); ++index) {
-    const Input& input = inputs[index];
+    Input& input = inputs[index];
     if (input.offset == 0) watermark_ms = 0;
-    if (input.time_ms < watermark_ms) {
+    input.watermark_ms = watermark_ms;
+    const bool is_open = takes_behind && !input.is_ignored &&
+                         stages.at(input.stage).window_end_ms(input.time_ms) > watermark_ms;
+    if (input.time_ms < 0 || (input.time_ms < watermark_ms && !is_open)) {
       const char* late = time.late_records == config::LateRecords::run ? "untimed" : "late";
       outputs.insert(fmt::format("{} {}", input.time_ms < 0 ? "no_time" : late, index));
     } else if (!input.is_ignored) {
@@ -109,7 +123,7 @@ void TimePlan::sum_windows(const std::vector<std::size_t>& punctual) {
     sums.at(stage)[{key % stages.at(stage).key_count, stages.at(stage).window_end_ms(time_ms)}] += value;
   };
   for (const std::size_t index : punctual)
-    add(topics[inputs[index].topic].stage, inputs[index].key, inputs[index].time_ms, index);
+    add(inputs[index].stage, key_at(inputs[index], inputs[index].stage), inputs[index].time_ms, index);
   for (std::size_t stage = 0; stage < stages.size(); ++stage) {
     for (const auto& [window, sum] : sums[stage]) {
       outputs.insert(result_text(stage, window.first, window.second, sum));
@@ -130,10 +144,11 @@ void TimePlan::choose_stashes(Chance& chance, const std::vector<std::size_t>& pu
 
 std::string TimePlan::text() const {
   std::string text = fmt::format(
-      "message time {}, lateness {}, idle {}, forwards {}, ordered {}, asks {}, stashes {}, standbys {}, "
+      "message time {}, lateness {}, idle {}, forwards {}, ordered {}, asks {}, stashes {}, behind {}, "
+      "standbys {}, "
       "Kafka log {}, tight memory {}, evicts {}, ahead {}, waiting {}, growth {}, outage {}",
       time.kind == config::RecordTime::message, time.lateness_ms, time.idle_after_ms.has_value(), forwards,
-      orders_by_timestamp, asks, stashes, has_standbys, has_kafka_log, has_tight_memory, evicts,
+      orders_by_timestamp, asks, stashes, takes_behind, has_standbys, has_kafka_log, has_tight_memory, evicts,
       ahead_records_max, waiting_bytes_max, growth_ms, outage_ms);
   for (const Topic& topic : topics)
     text += fmt::format(", {} to {} partitions for {}", topic.partition_count, topic.grown_count,

@@ -14,6 +14,9 @@
 
 namespace shoal::sim::event_time {
 
+// The body of a tell that passes on an input is its index plus this, which exceeds every `next_value`.
+inline constexpr std::uint64_t passed_input = 2'000'000;
+
 // An entity type that sums values in tumbling windows. An id is a key, whose shard is `key % shard_count`.
 struct Stage {
   std::int64_t window_end_ms(std::int64_t time_ms) const { return (time_ms / window_ms + 1) * window_ms; }
@@ -50,7 +53,9 @@ struct Input {
   std::int64_t written_ms = 0;  // the broker gets it at this time, or else after the outage
   std::int64_t timestamp_ms = 0;
   std::int64_t time_ms = 0;
+  std::int64_t watermark_ms = 0;               // by which it is judged
   bool is_ignored = false;                     // its turn does nothing
+  std::size_t stage = 0;                       // each earlier stage passes it on
   std::optional<std::size_t> stashed_until{};  // it is stashed until that input has run
 };
 
@@ -75,6 +80,7 @@ class TimePlan {
   std::size_t checkpoint_bytes;
   std::uint64_t steps_a_fault;
   std::int64_t growth_ms;
+  bool takes_behind;  // a stage accepts input behind the watermark while its window is open
   std::int64_t outage_ms = 0;
   std::int64_t outage_end_ms = 0;
   std::vector<Topic> topics;
@@ -83,6 +89,7 @@ class TimePlan {
   std::set<std::string> outputs;
 
  private:
+  std::uint64_t key_at(const Input& input, std::size_t stage) const;
   void write_partition(Chance& chance, std::size_t topic, std::uint32_t partition);
   std::vector<std::size_t> judge_inputs();
   void sum_windows(const std::vector<std::size_t>& punctual);

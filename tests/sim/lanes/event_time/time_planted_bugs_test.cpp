@@ -18,6 +18,8 @@ bool suits(TimeBug bug, const TimePlan& plan) {
     case skips_replayed_times:
     case late_by_pipeline_watermark:
       return reads_time && plan.time.lateness_ms == 0;
+    case tell_omits_watermark:
+      return plan.takes_behind && plan.time.lateness_ms == 0;
     case holds_slowest:
       return plan.ahead_records_max < 3;
     case idle_during_outage:

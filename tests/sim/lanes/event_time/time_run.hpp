@@ -41,6 +41,7 @@ enum class TimeBug : std::uint8_t {
   late_at_receiver,
   gate_waits_for_paused,
   ignores_growth,
+  tell_omits_watermark,
   harmless,  // the code that plants the bugs runs, but omits nothing
 };
 

@@ -255,7 +255,8 @@ void TimeWorld::check_recovery(Assignment& shard) {
 
 void TimeWorld::check_output(const SunkRecord& record) {
   const std::optional<lanes::Letter> letter = lanes::read_letter(record.whole);
-  const std::string text = letter ? letter->reason + " " + record.value : record.value;
+  const std::string text =
+      letter ? fmt::format("{} {}", letter->reason, std::stoull(record.value) % passed_input) : record.value;
   const auto [known, is_new] = outputs_.try_emplace(letter ? lanes::text_of(letter->id) : record.id, text);
   run_.trace("output {}: {} {}", known->first, text, record.reason.value_or(""));
   if (!is_new && known->second == text) return;

@@ -25,8 +25,9 @@ TEST(TimeWorld, EqualsABatchCalculation) {
   for (const std::uint64_t seed : seed_batch(seed_count({50, 5})))
     situations.merge(expect_no_violation({seed}));
   if (is_sampled()) return;
-  EXPECT_THAT(situations, testing::ElementsAre("alignment", "full memory", "gate", "idleness",
-                                               "replaced owner", "standby", "stash"));
+  EXPECT_THAT(situations,
+              testing::ElementsAre("alignment", "full memory", "gate", "idleness", "record behind",
+                                   "replaced owner", "standby", "stash", "tell behind"));
 }
 
 TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {

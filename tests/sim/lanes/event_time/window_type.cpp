@@ -41,6 +41,7 @@ WindowType::WindowType(TimeRun& run, TimeBugs& bugs, std::size_t stage)
   table_.size = sizeof table_;
   table_.name = stages.at(stage).name;
   table_.flags = SHOAL_ENTITY_TYPE_ROWS;
+  if (run.plan.takes_behind) table_.flags |= SHOAL_ENTITY_TYPE_JUDGES_LATENESS;
   table_.slot_size = table_.slot_alignment = table_.state_version = table_.message_count = 1;
   table_.messages = &message;
   table_.construct = [](auto...) -> shoal_status { return SHOAL_STATUS_OK; };
@@ -74,7 +75,7 @@ shoal_status WindowType::receive(const shoal_turn* turn, std::uint64_t value) {
     return end(turn);
   }
   if (turn->timing != SHOAL_TIMING_TIMED) {
-    check(emit_text(turn, fmt::format("untimed {}", value)));
+    check(emit_text(turn, fmt::format("untimed {}", value % passed_input)));
     return end(turn);
   }
   if (turn->record != nullptr) {
@@ -88,7 +89,16 @@ shoal_status WindowType::receive(const shoal_turn* turn, std::uint64_t value) {
     run_.seen_inputs.insert(value);
     if (run_.plan.stashes) check(turn->effects->unstash(turn));
   }
-  add(turn, value);
+  const Input* input =
+      turn->record != nullptr || value >= passed_input ? &run_.plan.inputs.at(value % passed_input) : nullptr;
+  const bool is_behind = turn->watermark_ms > turn->event_time_ms;
+  if (input != nullptr && input->stage > stage_) {
+    pass_on(turn, passed_input + value % passed_input);
+  } else if (stages[stage_].window_end_ms(turn->event_time_ms) > bugs_.watermark_of(*turn, stage_)) {
+    if (is_behind) run_.situations.insert(turn->record != nullptr ? "record behind" : "tell behind");
+    turn->effects->accept(turn);
+    add(turn, value % passed_input);
+  }
   return end(turn);
 }
 
@@ -109,7 +119,13 @@ shoal_status WindowType::close_window(const shoal_turn* turn) {
   if (!window) return emit_text(turn, "an alarm without a window");
   check(turn->effects->row_erase(turn, to_bytes(window->key())));
   check(emit_text(turn, result_text(stage_, number_in(turn->entity_id), window->end_ms, window->sum)));
-  const std::string value = std::to_string(next_value(window->sum));
+  pass_on(turn, next_value(window->sum));
+  if (const auto next = find_window(turn, SHOAL_SEEK_AFTER)) set_alarm(turn, next->end_ms);
+  return run_.strikes(100) ? shoal_status{SHOAL_STATUS_FAILED} : end(turn);
+}
+
+void WindowType::pass_on(const shoal_turn* turn, std::uint64_t number) {
+  const std::string value = std::to_string(number);
   if (run_.plan.asks && run_.chance.once_in(3)) {
     shoal_message question = addition(stages.back().name, "9", to_bytes(value));
     question.timeout_ms = 1'000;
@@ -118,8 +134,6 @@ shoal_status WindowType::close_window(const shoal_turn* turn) {
   } else {
     tell_next(turn, to_bytes(value));
   }
-  if (const auto next = find_window(turn, SHOAL_SEEK_AFTER)) set_alarm(turn, next->end_ms);
-  return run_.strikes(100) ? shoal_status{SHOAL_STATUS_FAILED} : end(turn);
 }
 
 void WindowType::set_alarm(const shoal_turn* turn, std::int64_t window_end_ms) {

@@ -27,6 +27,7 @@ class WindowType {
   shoal_status close_window(const shoal_turn* turn);
   void add(const shoal_turn* turn, std::uint64_t value);
   void set_alarm(const shoal_turn* turn, std::int64_t window_end_ms);
+  void pass_on(const shoal_turn* turn, std::uint64_t number);
   void tell_next(const shoal_turn* turn, shoal_bytes value);
   shoal_status end(const shoal_turn* turn);
   void check(shoal_status status);

@@ -63,6 +63,7 @@ class Records final : public kafka::PartitionReader {
                         {},
                         0,
                         SHOAL_TIMING_NONE,
+                        0,
                         0};
     }
     if (count > 0) on_take_(number);

@@ -27,6 +27,7 @@ std::string stored_sample() {
                       to_bytes("{}"),
                       9,
                       SHOAL_TIMING_NONE,
+                      0,
                       0};
   record.header = [](const shoal_record*, std::uint32_t index, shoal_header* header) -> shoal_status {
     const std::array<shoal_header, 2> headers{{{to_bytes("a"), null_bytes}, {to_bytes("b"), to_bytes("2")}}};
