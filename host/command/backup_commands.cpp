@@ -28,6 +28,7 @@ namespace shoal::command {
 namespace {
 
 constexpr std::array<std::string_view, 3> resume_names{"auto", "offset", "timestamp"};
+constexpr std::array<std::string_view, 1> consent_names{"reorder"};
 
 // Pauses the cluster through one of its hosts.
 class PauseOverHttp final : public backup::Pause {
@@ -80,10 +81,15 @@ std::string revision_text(const backup::ExportedRevision& revision) {
   return text;
 }
 
-std::string contents_of(const backup::Manifest& manifest) {
+std::string contents_of(const backup::Manifest& manifest,
+                        const std::map<std::string, std::string>& resharded = {}) {
   std::string text = manifest.revision ? revision_text(*manifest.revision) : "";
   for (const journal::JournalType& type : manifest.types) {
     if (type.name == journal::application_type) continue;
+    if (resharded.contains(type.name)) {
+      text += fmt::format("{}: {}\n", type.name, resharded.at(type.name));
+      continue;
+    }
     std::uint64_t records = 0;
     std::uint64_t bytes = 0;
     for (const backup::ExportedLog& log : manifest.logs) {
@@ -152,18 +158,25 @@ void add_import(const Command& command) {
                "Read a partition from its beginning if it lacks the record at which the export stopped");
   command.flag("--without-application", options.omits_application,
                "Leave out the revisions and modules, and use the application in the configuration");
+  auto& consent = command.state<std::string>();
+  command.option("--allow", consent, "Reshard although newer records may overtake the backlog")
+      .one_of(consent_names);
   command.flag("--dry-run", options.is_dry_run, "Only check the export, the journal and the sources");
+  command.footer(
+      "To reshard a type, give it other shards, another partitioner or another id_separator, in the\n"
+      "configuration or with --set.");
   command.action([&, command]() -> Exit {
     SHOAL_TRY(loaded, load_for_backup(source, command.process()));
     options.directory = command.process().working_directory / options.directory;
+    options.allows_reordering = !consent.empty();
     options.resume =
         static_cast<backup::Resume>(std::ranges::find(resume_names, resume) - resume_names.begin());
     const Result<backup::Imported> imported = backup::import_journal(loaded, options);
     process::await_log();
     if (!imported) return imported.error();
-    const auto& [manifest, is_by_timestamp, warnings] = imported.value();
+    const auto& [manifest, is_by_timestamp, warnings, resharded] = imported.value();
     for (const std::string& warning : warnings) report("warning: " + warning);
-    std::cout << contents_of(manifest)
+    std::cout << contents_of(manifest, resharded)
               << fmt::format("{} the export of {}; {} source partitions resume by {}\n",
                              options.is_dry_run ? "would import" : "imported", utc_text(manifest.created_ms),
                              manifest.bookmarks.size(), is_by_timestamp ? "timestamp" : "offset");
@@ -259,7 +272,7 @@ void add_accept(const Command& command) {
 
 void add_backup_commands(const Command& journal) {
   add_export(journal.add("export", "Write a consistent backup of the journal, also while the cluster runs"));
-  add_import(journal.add("import", "Fill an empty journal of either kind from an export"));
+  add_import(journal.add("import", "Fill an empty journal of either kind from an export, and reshard types"));
   add_delete(journal.add("delete", "Discard a type's log; no host may be using the journal"));
   add_accept(journal.add("accept", "Let the hosts use a journal that lacks data which they remember"));
 }

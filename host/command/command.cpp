@@ -91,10 +91,12 @@ const Option& Option::one_of(std::span<const std::string_view> choices) const {
   std::string placeholder;
   for (const std::string_view choice : choices)
     placeholder.append(placeholder.empty() ? "" : "|").append(choice);
-  return form(placeholder).check([placeholder](const std::string& text) -> Result<void> {
-    if (std::ranges::count(choices_of(placeholder), text) > 0) return success();
-    return error(ErrorCode::invalid_argument, "'{}' is not one of {}", text, placeholder);
-  });
+  return form(placeholder)
+      .check([placeholder, all = std::vector<std::string>(choices.begin(), choices.end())](
+                 const std::string& text) -> Result<void> {
+        if (std::ranges::count(all, text) > 0) return success();
+        return error(ErrorCode::invalid_argument, "'{}' is not one of {}", text, placeholder);
+      });
 }
 
 const Option& Option::implicit(const std::string& value) const {

@@ -1,4 +1,4 @@
-"""The rows of `shoal journal export` and `import`, on the file log of a host with many rows of 20 kB."""
+"""The rows of `shoal journal export` and `import`, on the file log of a host with many rows."""
 
 import os
 import pathlib
@@ -10,21 +10,22 @@ import time
 import shoal_host
 from rows import row
 
-ROWS = ("export_rate", "import_rate")
+RATES = ("export_rate", "import_rate")
+ROWS = (*RATES, "reshard_import")
 COMMAND = "./dev bench dashboard"
 VALUE_BYTES = 20_000
 ROWS_OF_TURN = 20
 
 
-def tables(build):
-    types = {"types.row": {"durability": "state", "shards": 16}, "types.loader": {"durability": "state"}}
+def tables(build, shards=16):
+    types = {"types.row": {"durability": "state", "shards": shards}, "types.loader": {"durability": "state"}}
     return {"modules": [{"path": str(build / "modules" / "table_bench.so")}], **types}
 
 
-def fill(host, count):
+def fill(host, count, of_turn=ROWS_OF_TURN, value_bytes=VALUE_BYTES):
     host.start_ready()
-    for first in range(0, count, ROWS_OF_TURN):
-        load = {"first": first, "count": ROWS_OF_TURN, "bytes": VALUE_BYTES}
+    for first in range(0, count, of_turn):
+        load = {"first": first, "count": of_turn, "bytes": value_bytes}
         assert host.ask("loader", "l", "load", load)[0] == 204, host.log()
     host.wait(lambda: sum(lane["tells"] for lane in host.status()["lanes"]) == 0, "all rows are stored", 600)
     assert host.stop() == 0, host.log()
@@ -70,7 +71,33 @@ def one_run(source, target, export):
     return (exported, floor), (imported, floor)
 
 
+def reshard_row(build, runs):
+    with (
+        shoal_host.Host(tables(build, 8), lanes=2) as source,
+        shoal_host.Host(tables(build, 8)) as target,
+        tempfile.TemporaryDirectory(prefix="shoal-export-") as export,
+    ):
+        source.program = target.program = str(build / "shoal")
+        fill(source, 1_000_000, 1_000, 100)
+        seconds_of(source, "export", "--to", export)
+
+        def import_ms(*options):
+            seconds = seconds_of(target, "import", "--from", export, *options)
+            shutil.rmtree(target.folder / "data")
+            return 1000 * seconds
+
+        found = [(import_ms("--set", "types.row.shards=12"), import_ms()) for _ in range(runs or 5)]
+    return row("reshard_import", "ms", [found], COMMAND, more_is_better=False)
+
+
 def measure(build, long, names, runs):
+    rows = rate_rows(build, long, runs) if set(names) & set(RATES) else []
+    if "reshard_import" in names:
+        rows.append(reshard_row(build, runs))
+    return [one for one in rows if one["id"] in names]
+
+
+def rate_rows(build, long, runs):
     with (
         shoal_host.Host(tables(build), lanes=2) as source,
         shoal_host.Host(tables(build)) as target,
@@ -80,5 +107,4 @@ def measure(build, long, names, runs):
         fill(source, 40_000 if long else 10_000)
         export = pathlib.Path(folder) / "export"
         found = zip(*[one_run(source, target, export) for _ in range(runs or (9 if long else 5))])
-    rows = [row(name, "MB/s", [of_row], COMMAND) for name, of_row in zip(ROWS, found)]
-    return [one for one in rows if one["id"] in names]
+    return [row(name, "MB/s", [of_row], COMMAND) for name, of_row in zip(RATES, found)]

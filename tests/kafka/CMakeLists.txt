@@ -12,6 +12,7 @@ shoal_add_module(entries SOURCES entries_module.cpp LINKS shoal::json)
 shoal_add_module(tagged SOURCES tagged_module.cpp)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(rounds SOURCES rounds_module.cpp LINKS shoal::json)
+shoal_add_module(routes SOURCES routes_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(meters SOURCES meters_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(planted SOURCES planted_module.cpp LINKS shoal::json)
 shoal_add_module(tolls SOURCES tolls_module.cpp LINKS shoal::json shoal::msgpack)
@@ -160,6 +161,10 @@ set_property(TEST kafka.letter_commands kafka.letter_faults PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ENTRIES_MODULE=$<TARGET_FILE:entries>)
 shoal_kafka_test(exactly_once GATE TIMEOUT 900)
 shoal_kafka_test(flows GATE TIMEOUT 600)
+shoal_kafka_test(resharding TIMEOUT 1500)
+set_property(TEST kafka.resharding PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
+             SHOAL_ROUTES_MODULE=$<TARGET_FILE:routes>)
 shoal_kafka_test(forwarding TIMEOUT 1200)
 set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>

@@ -57,6 +57,7 @@ FEATURE_PARTS = {
     "lane": ("lane", *RUNTIME),
     "routes": ("routes", "overview", "http"),
     "overview": ("overview",),
+    "reshard": ("reshard", "", "application", "storage", *RUNTIME),
 }
 # The same for the subfolders of a folder. A subfolder that is not listed includes no other.
 TURN_PARTS = ("replicas", "shard_tables", "counters", "messages")

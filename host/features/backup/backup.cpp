@@ -13,12 +13,15 @@
 #include "host/features/backup/export_files.hpp"
 #include "host/features/backup/export_writer.hpp"
 #include "host/features/backup/log_filler.hpp"
+#include "host/features/backup/reshard/layout_choice.hpp"
+#include "host/features/backup/reshard/layout_keys.hpp"
 #include "host/features/backup/stored_application.hpp"
 #include "host/process/random_number.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/storage/journal.hpp"
 #include "host/storage/log_wait.hpp"
 #include "journal/application_type.hpp"
+#include "journal/crc32c.hpp"
 #include "journal/notes.hpp"
 
 namespace shoal::backup {
@@ -31,28 +34,6 @@ constexpr std::size_t export_attempts_max = 3;
 Result<std::unique_ptr<Bookmarks>> open_bookmarks(const config::Config& config) {
   if (config.kafka.bootstrap_servers.empty()) return std::unique_ptr<Bookmarks>();
   return Bookmarks::open(config);
-}
-
-// In a cluster, a source of another member may determine the shard count.
-Result<void> check_type(const config::Config& config, const config::EntityType& settings,
-                        const journal::JournalType& type) {
-  std::optional<std::uint32_t> shards = settings.shards;
-  if (!config.cluster.is_on() && !has_source(config, settings.name))
-    shards = shards_without_source(config, settings.name);
-  if (shards && *shards != type.shards) {
-    return error(ErrorCode::refused,
-                 "type {0} has {1} shards in the export, but {2} in the configuration, and an import cannot "
-                 "reshard: set types.{0}.shards = {1} (or workers, if it has them)",
-                 settings.name, type.shards, *shards);
-  }
-  const std::string function = control::type_log(config, settings.name, {}).writer.shard_function;
-  if (type.writer.host.empty() || function == type.writer.shard_function) return success();
-  return error(ErrorCode::refused,
-               "type {} maps ids to shards with other settings in the export ({}) than in the configuration "
-               "({}): use those of the export",
-               settings.name,
-               type.writer.shard_function.empty() ? "the defaults" : type.writer.shard_function,
-               function.empty() ? "the defaults" : function);
 }
 
 std::string list_of_partitions(std::vector<std::string> names) {
@@ -108,13 +89,13 @@ Result<Seeks> relocate(Bookmarks& sources, const ImportOptions& options, Importe
 
 Result<void> write_journal(control::Journal& journal, const config::Config& config,
                            const ImportOptions& options, const Manifest& manifest,
-                           const control::JournalImport& plan, const Seeks& seeks) {
+                           const control::JournalImport& plan, const WriteLogs& write, const Seeks& seeks) {
   control::LogWait progress(control::backup_log_timeout_ms);
   SHOAL_TRY(log, journal.begin_import(plan, progress.waker()));
   SHOAL_TRYV(control::accept_loss(journal, config.cluster, ""));
   if (options.omits_application)
     SHOAL_TRYV(journal.write_note(journal::version_note, manifest.cluster_version));
-  return fill_logs(*log, options.directory, manifest, seeks,
+  return fill_logs(*log, manifest, write, seeks,
                    [&progress](std::uint64_t done) { return progress.wait(done); });
 }
 
@@ -161,9 +142,16 @@ Result<std::optional<Manifest>> try_export(const config::Config& configured, con
   return std::optional(std::move(manifest));
 }
 
-// Returns the configuration that the hosts will have on the imported journal.
-Result<config::Config> config_after_import(const config::Loaded& loaded, const ImportOptions& options,
-                                           Imported& imported) {
+// What the hosts will find in the imported journal, and how they will be configured.
+struct ImportedApplication {
+  config::Config config;
+  config::Document document{};
+  application::StoredHistory stored{};
+  application::SigningKeys keys{};  // empty unless one of them has signed the revisions
+};
+
+Result<ImportedApplication> application_after(const config::Loaded& loaded, const ImportOptions& options,
+                                              Imported& imported) {
   Manifest& manifest = imported.manifest;
   if (options.omits_application) {
     std::erase_if(manifest.types, [](const auto& type) { return type.name == journal::application_type; });
@@ -171,15 +159,76 @@ Result<config::Config> config_after_import(const config::Loaded& loaded, const I
     manifest.revision.reset();
   }
   SHOAL_TRY(stored, history_in(options.directory, manifest));
-  if (stored.history.empty()) return loaded.config;
+  if (stored.history.empty()) return ImportedApplication{loaded.config};
   SHOAL_TRY(keys, application::read_keys(loaded.config.node.module_key_file));
   if (!keys.empty() && !is_authentic(stored, keys)) {
+    keys.clear();
     imported.warnings.emplace_back(
         "the revisions are not signed with a key in node.module_key_file, so hosts will refuse them: add the "
         "original key, or run 'shoal journal sign' after the import");
   }
-  const application::AcceptedFile file{loaded.config.application_file.version, loaded.document};
-  return config_with(document_after_start(stored.history.back(), file), loaded.config);
+  config::Document document = document_after_import(stored.history.back(), loaded);
+  SHOAL_TRY(config, config_with(document, loaded.config));
+  return ImportedApplication{std::move(config), std::move(document), std::move(stored), std::move(keys)};
+}
+
+// Makes `imported` describe the resharded journal.
+Result<std::unique_ptr<Resharder>> plan_resharding(const ImportedApplication& application,
+                                                   const Layouts& layouts, const ImportOptions& options,
+                                                   Imported& imported) {
+  SHOAL_TRY(resharder, Resharder::plan(options.directory, imported.manifest, layouts));
+  if (resharder->rereads_records() && imported.is_by_timestamp) {
+    return error(
+        ErrorCode::refused,
+        "forwarded records have yet to run, and cannot be found in another Kafka cluster: import without "
+        "resharding, and reshard from an export of that journal");
+  }
+  imported.manifest = resharder->manifest();
+  for (journal::JournalType& type : imported.manifest.types) {
+    const Layout* layout = layout_of(layouts, journal::type_number(type.name));
+    if (layout == nullptr) continue;
+    type.writer.shard_function =
+        control::type_log(application.config, layout->type, {}).writer.shard_function;
+    imported.resharded[type.name] = fmt::format(
+        "resharded from {} to {} shards, with the partitioner {}", layout->former_count, type.shards,
+        config::shard_function_of(application.config, layout->type, layout->partitioner));
+  }
+  if (application.stored.history.empty()) {
+    imported.warnings.emplace_back("there are no revisions, so give the hosts' files the new layouts");
+    return resharder;
+  }
+  add_revision(*resharder, application.stored, application.document, layouts, application.keys);
+  if (imported.manifest.revision) ++imported.manifest.revision->number;
+  if (application.keys.empty() && !application.stored.signature.empty())
+    imported.warnings.emplace_back(
+        "the new revision is not signed: run 'shoal journal sign' after the import");
+  return resharder;
+}
+
+// Sets `is_by_timestamp`. Returns null if the sources need no attention.
+Result<std::unique_ptr<Bookmarks>> open_sources(const config::Config& config, Resume resume,
+                                                Imported& imported) {
+  const Manifest& manifest = imported.manifest;
+  SHOAL_TRY(sources, manifest.bookmarks.empty() ? std::unique_ptr<Bookmarks>() : open_bookmarks(config));
+  if (sources) {
+    SHOAL_TRY(is_by_timestamp, resumes_by_timestamp(*sources, manifest, resume));
+    imported.is_by_timestamp = is_by_timestamp;
+  } else if (resume == Resume::timestamp) {
+    return error(
+        ErrorCode::refused,
+        "sources cannot resume by timestamp, because the {}: use another one, or omit --resume",
+        manifest.bookmarks.empty() ? "export has no source partitions" : "configuration has no Kafka");
+  }
+  return sources;
+}
+
+// Only the same kind of import may continue an unfinished one. For example, one by timestamp ends with seeks.
+std::string import_id(const Imported& imported, const ImportOptions& options) {
+  std::string id = imported.manifest.id + (imported.is_by_timestamp ? "-timestamp" : "-offset") +
+                   (options.omits_application ? "-entities" : "");
+  std::uint32_t crc = 0;
+  for (const auto& [log, layout] : imported.resharded) crc = journal::crc32c(log + layout, crc);
+  return imported.resharded.empty() ? id : fmt::format("{}-{:08x}", id, crc);
 }
 
 }  // namespace
@@ -196,39 +245,30 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
   SHOAL_TRY(exported, read_manifest(options.directory));
   cluster::activate(exported.cluster_version);
   Imported imported{std::move(exported)};
-  SHOAL_TRY(config, config_after_import(loaded, options, imported));
+  SHOAL_TRY(application, application_after(loaded, options, imported));
+  const config::Config& config = application.config;
   const Manifest& manifest = imported.manifest;
   for (const journal::JournalType& type : manifest.types) {
-    if (type.name == journal::application_type) continue;
-    if (const config::EntityType* settings = type_of_log(config, type.name)) {
-      SHOAL_TRYV(check_type(config, *settings, type));
-    } else {
+    if (type.name != journal::application_type && type_of_log(config, type.name) == nullptr)
       imported.warnings.push_back(fmt::format("type {} is not durable in this configuration", type.name));
-    }
   }
-  SHOAL_TRY(sources, manifest.bookmarks.empty() ? std::unique_ptr<Bookmarks>() : open_bookmarks(config));
-  if (sources) {
-    SHOAL_TRY(is_by_timestamp, resumes_by_timestamp(*sources, manifest, options.resume));
-    imported.is_by_timestamp = is_by_timestamp;
-  } else if (options.resume == Resume::timestamp) {
-    return error(
-        ErrorCode::refused,
-        "sources cannot resume by timestamp, because the {}: use another one, or omit --resume",
-        manifest.bookmarks.empty() ? "export has no source partitions" : "configuration has no Kafka");
-  }
-  // The logs of an import by timestamp end with seeks, so another kind of import must not continue it.
-  const std::string id = manifest.id + (imported.is_by_timestamp ? "-timestamp" : "-offset") +
-                         (options.omits_application ? "-entities" : "");
+  SHOAL_TRY(layouts, choose_layouts(config, options.directory, manifest));
+  SHOAL_TRY(sources, open_sources(config, options.resume, imported));
+  SHOAL_TRY(resharder, layouts.empty() ? std::unique_ptr<Resharder>()
+                                       : plan_resharding(application, layouts, options, imported));
   SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
-  const control::JournalImport plan{id, manifest.types, first_sequences(manifest)};
+  const control::JournalImport plan{import_id(imported, options), manifest.types, first_sequences(manifest)};
   SHOAL_TRYV(journal->check_import(plan));
-  for (const ExportedLog& log : manifest.logs) {
-    SHOAL_TRYV(read_log_file(options.directory / file_of(log), log,
-                             [](const journal::Record&) -> Result<void> { return success(); }));
-  }
   SHOAL_TRY(seeks, imported.is_by_timestamp ? relocate(*sources, options, imported) : Seeks());
+  for (const auto& [log, layout] : layouts) {
+    if (sources) SHOAL_TRYV(check_partition_counts(config, layout, *sources));
+    if (sources && !options.allows_reordering)
+      SHOAL_TRYV(check_backlog(config, layout, *sources, manifest.bookmarks));
+  }
   if (options.is_dry_run) return imported;
-  Result<void> done = write_journal(*journal, config, options, manifest, plan, seeks);
+  const WriteLogs write =
+      resharder ? std::bind_front(&Resharder::write, resharder.get()) : copy_of(options.directory);
+  Result<void> done = write_journal(*journal, config, options, manifest, plan, write, seeks);
   if (done && sources) done = sources->commit(manifest.bookmarks);
   if (done) done = journal->finish_import();
   if (done) return imported;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ struct ImportOptions {
   Resume resume = Resume::automatic;
   bool allows_unmatched = false;   // a partition that lacks its anchor resumes at its earliest record
   bool omits_application = false;  // the revisions are not imported, so the configuration's applies
+  bool allows_reordering = false;  // a resharded type may have a backlog that newer records can overtake
   bool is_dry_run = false;
 };
 
@@ -41,13 +43,14 @@ struct Imported {
   Manifest manifest;  // its bookmarks have the offsets at which the sources resume
   bool is_by_timestamp = false;
   std::vector<std::string> warnings{};
+  std::map<std::string, std::string> resharded{};  // describes each new layout, by the name of its log
 };
 
 // Fills the configuration's journal, and commits the sources' offsets. All checks precede the first write:
 // the function fails with `refused`, and has changed nothing, if the export is incomplete or damaged, the
-// journal is not empty, a type does not fit the configuration, or a source cannot resume. After any later
-// error, hosts refuse the journal until the same import has been repeated. The types and sources are those
-// that a host with this configuration will run on the imported revisions.
+// journal is not empty, a type cannot be resharded as the configuration requires, or a source cannot resume.
+// After any later error, hosts refuse the journal until the same import has been repeated. The types and
+// sources are those that a host with this configuration will run on the imported revisions.
 Result<Imported> import_journal(const config::Loaded& loaded, const ImportOptions& options);
 
 }  // namespace shoal::backup

@@ -25,6 +25,10 @@ class Bookmarks {
   static Result<std::unique_ptr<Bookmarks>> open(const config::Config& config);
 
   const std::string& cluster_id() const { return cluster_id_; }
+  // Returns the source's topics that exist, sorted.
+  std::vector<std::string> topics_of(const config::Source& source) const;
+  // Requires: the topic exists.
+  std::uint32_t partition_count(const std::string& topic) const { return topics_.at(topic); }
 
   // Returns the committed offsets of the sources of non-durable types. Call it before the cut: whatever those
   // records have told durable entities is then in the export.
@@ -48,7 +52,6 @@ class Bookmarks {
   Bookmarks(const config::Config& config, std::unique_ptr<kafka::TopicClient> client);
   Result<void> list_topics();
   bool exists(const Bookmark& bookmark) const;
-  std::vector<std::string> topics_of(const config::Source& source) const;
 
   const config::Config& config_;
   const std::unique_ptr<kafka::TopicClient> client_;

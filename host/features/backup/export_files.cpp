@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "journal/crc32c.hpp"
+#include "journal/fragments.hpp"
 #include "journal/lane_log.hpp"
 #include "shoal/base/descriptor.hpp"
 
@@ -114,6 +115,15 @@ Result<void> read_log_file(const std::filesystem::path& path, const ExportedLog&
   SHOAL_TRYV(read_pieces(path, log.bytes,
                          [&](std::string_view piece) { return named(decoder.add(piece, watched)); }));
   return named(decoder.finish());
+}
+
+Result<void> read_whole_records(const std::filesystem::path& directory, const ExportedLog& log,
+                                const RecordVisitor& visit) {
+  journal::RecordJoiner joiner;
+  return read_log_file(directory / file_of(log), log, [&](const journal::Record& stored) -> Result<void> {
+    SHOAL_TRY(record, joiner.add(stored));
+    return record == nullptr ? success() : visit(*record);
+  });
 }
 
 }  // namespace shoal::backup

@@ -49,5 +49,8 @@ class LogDecoder {
 // show only after records have been visited.
 Result<void> read_log_file(const std::filesystem::path& path, const ExportedLog& log,
                            const RecordVisitor& visit);
+// Likewise for the log in an export's directory, but with whole records in place of fragments.
+Result<void> read_whole_records(const std::filesystem::path& directory, const ExportedLog& log,
+                                const RecordVisitor& visit);
 
 }  // namespace shoal::backup

@@ -11,49 +11,43 @@
 namespace shoal::backup {
 namespace {
 
-constexpr std::size_t claims_at_once = 32;
+constexpr std::size_t claims_at_once = 128;
 constexpr std::size_t submit_bytes = 1024 * 1024;
 
 class LogFiller final : private journal::LogListener {
  public:
   LogFiller(journal::LaneLog& log, const WaitForLog& wait) : log_(log), wait_(wait) {}
 
-  Result<void> claim(std::span<const ExportedLog> files) {
+  Result<void> fill(std::span<const ExportedLog> files, const WriteLogs& write, const Seeks& seeks) {
     for (const ExportedLog& file : files) log_.claim({file.type, file.shard, std::nullopt, 0});
-    return await([&] { return next_.size() == files.size(); });
-  }
-
-  Result<void> fill(const std::filesystem::path& path, const ExportedLog& file,
-                    std::span<const journal::SourcePosition> seeks) {
-    const journal::LogShard shard = file.log_shard();
-    const journal::Sequence next = next_.at(shard);
-    if (next < file.first) {
-      return error(ErrorCode::refused, "shard {} of {}: a host has opened its log during the import",
-                   file.shard.value, file.type);
+    SHOAL_TRYV(await([&] { return next_.size() == files.size(); }));
+    for (const ExportedLog& file : files) {
+      const journal::Sequence next = next_.at(file.log_shard());
+      if (next < file.first) {
+        return error(ErrorCode::refused, "shard {} of {}: a host has opened its log during the import",
+                     file.shard.value, file.type);
+      }
+      present_[file.log_shard()] = next.value - file.first.value;
     }
-    SHOAL_TRYV(read_log_file(path, file, [&](const journal::Record& record) -> Result<void> {
-      if (record.header.sequence < next) return success();
-      // A `closed` record would end this ownership. The transactional producer belongs to the original
-      // journal, and must not be fenced by its copy. `renew` does nothing but keep the numbering.
-      const journal::RecordKind kind = record.header.kind;
-      const bool is_dropped = kind == journal::RecordKind::closed || kind == journal::RecordKind::producer;
-      return append(shard, is_dropped ? journal::Renew{} : record.body);
-    }));
-    for (const journal::SourcePosition& seek : seeks) {
-      journal::States states;
-      states.effects.sources = {&seek, 1};
-      SHOAL_TRYV(append(shard, states));
+    SHOAL_TRYV(write(files, std::bind_front(&LogFiller::append, this)));
+    for (const ExportedLog& file : files) {
+      const auto own = seeks.find(file.log_shard());
+      for (std::size_t index = 0; own != seeks.end() && index < own->second.size(); ++index) {
+        journal::States states;
+        states.effects.sources = {&own->second[index], 1};
+        SHOAL_TRYV(append(file.log_shard(), states));
+      }
+      log_.close(file.log_shard());
     }
-    log_.close(shard);
-    return success();
-  }
-
-  Result<void> await_closed() {
     return await([this] { return next_.empty(); });
   }
 
  private:
   Result<void> append(journal::LogShard shard, const journal::RecordBody& body) {
+    if (std::uint64_t& present = present_.at(shard); present > 0) {
+      --present;
+      return success();
+    }
     log_.append(shard, body);
     unsubmitted_bytes_ += journal::encoded_bytes(body);
     if (unsubmitted_bytes_ < submit_bytes && log_.has_capacity()) return success();
@@ -94,6 +88,7 @@ class LogFiller final : private journal::LogListener {
   journal::LaneLog& log_;
   const WaitForLog& wait_;
   std::map<journal::LogShard, journal::Sequence> next_;  // of the open logs, when they were claimed
+  std::map<journal::LogShard, std::uint64_t> present_;   // the records to skip, from an earlier attempt
   std::size_t unsubmitted_bytes_ = 0;
   std::uint64_t results_ = 0;
   std::string stall_;
@@ -108,19 +103,29 @@ std::function<journal::Sequence(journal::LogShard)> first_sequences(const Manife
   return [all = std::move(firsts)](journal::LogShard shard) { return all.at(shard); };
 }
 
-Result<void> fill_logs(journal::LaneLog& log, const std::filesystem::path& directory,
-                       const Manifest& manifest, const Seeks& seeks, const WaitForLog& wait) {
+// A `closed` record would end the ownership. The transactional producer belongs to the original journal, and
+// must not be fenced by its copy. `renew` does nothing but keep the numbering.
+WriteLogs copy_of(std::filesystem::path directory) {
+  return [from = std::move(directory)](std::span<const ExportedLog> files,
+                                       const AppendRecord& append) -> Result<void> {
+    for (const ExportedLog& file : files) {
+      SHOAL_TRYV(read_log_file(from / file_of(file), file, [&](const journal::Record& record) {
+        const journal::RecordKind kind = record.header.kind;
+        const bool is_dropped = kind == journal::RecordKind::closed || kind == journal::RecordKind::producer;
+        return append(record.header.shard, is_dropped ? journal::Renew{} : record.body);
+      }));
+    }
+    return success();
+  };
+}
+
+Result<void> fill_logs(journal::LaneLog& log, const Manifest& manifest, const WriteLogs& write,
+                       const Seeks& seeks, const WaitForLog& wait) {
   LogFiller filler(log, wait);
   for (std::span<const ExportedLog> rest = manifest.logs; !rest.empty();) {
     const auto files = rest.first(std::min(rest.size(), claims_at_once));
     rest = rest.subspan(files.size());
-    SHOAL_TRYV(filler.claim(files));
-    for (const ExportedLog& file : files) {
-      std::span<const journal::SourcePosition> own;
-      if (const auto found = seeks.find(file.log_shard()); found != seeks.end()) own = found->second;
-      SHOAL_TRYV(filler.fill(directory / file_of(file), file, own));
-    }
-    SHOAL_TRYV(filler.await_closed());
+    SHOAL_TRYV(filler.fill(files, write, seeks));
   }
   return success();
 }

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <span>
 #include <vector>
 
 #include "host/features/backup/manifest.hpp"
@@ -21,12 +22,20 @@ using Seeks = std::map<journal::LogShard, std::vector<journal::SourcePosition>>;
 // Blocks until the log has results. Returns false to give up. `progress` changes whenever something was done.
 using WaitForLog = std::function<bool(std::uint64_t progress)>;
 
+// Adds a record to a log. An error must end the writing.
+using AppendRecord = std::function<Result<void>(journal::LogShard, const journal::RecordBody&)>;
+// Produces all records of these logs, from their `first` on, and the same ones in every run.
+using WriteLogs = std::function<Result<void>(std::span<const ExportedLog>, const AppendRecord&)>;
+
+// Produces the records of the export in `directory`.
+WriteLogs copy_of(std::filesystem::path directory);
+
 // Returns the function for the `first_of` option of a log.
 std::function<journal::Sequence(journal::LogShard)> first_sequences(const Manifest& manifest);
 
 // Succeeds once all records are committed and all logs are closed. After an error, `log` must not be used.
 // Requires: `log` has the option `first_sequences(manifest)`, and has claimed nothing.
-Result<void> fill_logs(journal::LaneLog& log, const std::filesystem::path& directory,
-                       const Manifest& manifest, const Seeks& seeks, const WaitForLog& wait);
+Result<void> fill_logs(journal::LaneLog& log, const Manifest& manifest, const WriteLogs& write,
+                       const Seeks& seeks, const WaitForLog& wait);
 
 }  // namespace shoal::backup

@@ -58,10 +58,10 @@ class BackupCase(unittest.TestCase):
 
 
 class OfCluster(BackupCase):
-    def check_restore(self, export, highest):
+    def check_restore(self, export, highest, *layouts):
         """No coin is lost or made, and each counter has what was answered before the export."""
         with shoal_host.Host(traffic.tables()) as host:
-            self.succeeds(host, "import", "--from", export)
+            self.succeeds(host, "import", "--from", export, *(f"--set=types.{one}" for one in layouts))
             host.start_ready()
 
             def look(name):
@@ -94,6 +94,8 @@ class OfCluster(BackupCase):
         cluster.close()
         for export, highest in exports.items():
             self.check_restore(export, highest)
+            layouts = ("purse.shards=7", "account.shards=3", "register.partitioner=crc32")
+            self.check_restore(export, highest, *layouts)
 
 
 class OfHost(BackupCase):
@@ -144,7 +146,10 @@ class OfHost(BackupCase):
         self.fails("is not empty", used, "import", "--from", self.export)
         self.assertEqual(before, {path: path.stat().st_mtime_ns for path in before})
         other, host = self.make_host(shards=3), self.make_host()
-        self.fails("type row has 2 shards in the export, but 3", other, "import", "--from", self.export)
+        for why, key in (("rejects the id 'r", "partitioner=number"), ("at most 16384", "shards=16385")):
+            self.fails(why, other, "import", "--from", self.export, "--set", f"types.row.{key}")
+        workers = self.enterContext(shoal_host.Host({"types.row": {"durability": "state", "workers": 3}}))
+        self.fails("type row has workers", workers, "import", "--from", self.export, "--without-application")
         self.fails("no such directory", host, "import", "--from", self.folder / "absent")
         for file in (self.export / "manifest", self.export / "row.1.log"):
             whole = file.read_bytes()
@@ -167,6 +172,15 @@ class OfHost(BackupCase):
         self.succeeds(source, "export", "--to", self.folder / "other")
         self.fails("another, unfinished import", host, "import", "--from", self.folder / "other")
         self.succeeds(host, "import", "--from", self.export)
+        self.assertEqual([f"first of {name}" for name in ROWS], self.values(host.start_ready()))
+
+    def test_an_interrupted_resharding_continues_only_with_the_same_layout(self):
+        self.exported_host()
+        host, words = self.make_host(shards=5), ["import", "--from", self.export]
+        self.assertEqual(-signal.SIGXFSZ, journal(host, *words, **limit_files(4096, signal.SIG_DFL))[0])
+        self.assertEqual(78, host.start().process.wait(120))
+        self.fails("another, unfinished import", host, *words, "--set", "types.row.shards=4")
+        self.assertIn("row: resharded from 2 to 5 shards", self.succeeds(host, *words))
         self.assertEqual([f"first of {name}" for name in ROWS], self.values(host.start_ready()))
 
     def test_a_failed_export_leaves_no_files(self):

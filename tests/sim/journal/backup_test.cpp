@@ -147,7 +147,7 @@ TEST_P(Backup, AnInterruptedImportIsCompletedByTheNextOne) {
         own.work();
         return left-- > 0;
       };
-      const Result<void> filled = backup::fill_logs(*own.log, directory, manifest, {}, wait);
+      const Result<void> filled = backup::fill_logs(*own.log, manifest, backup::copy_of(directory), {}, wait);
       if (filled) break;
       ASSERT_EQ(filled.error().code, ErrorCode::deadline) << filled.error().message << ", seed " << seed;
     }

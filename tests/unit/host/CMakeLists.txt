@@ -72,6 +72,8 @@ shoal_test(unit_host_drafts LABEL unit
   SOURCES application/draft_test.cpp application/host_file_test.cpp application/lifecycle_test.cpp
   LINKS shoal_application)
 
+shoal_test(unit_host_resharding LABEL unit SOURCES features/backup/resharder_test.cpp LINKS shoal_backup)
+
 shoal_test(unit_host_revisions LABEL unit
   SOURCES application/disk_revisions_test.cpp application/revision_test.cpp
           features/backup/stored_application_test.cpp command/journal_json_test.cpp

@@ -1,0 +1,87 @@
+#include "host/features/backup/reshard/layout_keys.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/features/backup/stored_application.hpp"
+#include "journal/application_type.hpp"
+
+namespace shoal::backup {
+namespace {
+
+using config::Document;
+
+constexpr std::array layout_key_names{"shards", "partitioner", "id_separator"};
+
+// Returns an empty string if the key has its default.
+std::string type_key(const Document& document, const std::string& type, const std::string& key) {
+  const Document::Element* element = document.find(Document::Kind::type, type);
+  return element != nullptr && element->keys.contains(key) ? element->keys.at(key) : "";
+}
+
+void set_type_key(Document& document, const std::string& type, const std::string& key,
+                  const std::string& value) {
+  auto element = std::ranges::find_if(document.elements, [&type](const Document::Element& one) {
+    return one.kind > Document::Kind::type || (one.kind == Document::Kind::type && one.name >= type);
+  });
+  if (document.find(Document::Kind::type, type) == nullptr)
+    element = document.elements.insert(element, {Document::Kind::type, type});
+  element->keys[key] = value;
+  if (value.empty()) element->keys.erase(key);
+  if (element->keys.empty()) document.elements.erase(element);
+}
+
+}  // namespace
+
+Document document_after_import(const application::Revision& revision, const config::Loaded& loaded) {
+  std::vector<std::pair<std::string, std::string>> assigned;
+  Document rest = loaded.document;
+  for (const config::EntityType& type : loaded.config.types) {
+    for (const char* key : layout_key_names) {
+      const std::string origin = fmt::format("--set types.{}.{}", type.name, key);
+      if (std::ranges::count(loaded.settings, origin, &config::Setting::origin) == 0) continue;
+      assigned.emplace_back(type.name, key);
+      set_type_key(rest, type.name, key, "");
+    }
+  }
+  Document document = document_after_start(revision, {loaded.config.application_file.version, rest});
+  for (const auto& [type, key] : assigned)
+    set_type_key(document, type, key, type_key(loaded.document, type, key));
+  return document;
+}
+
+void add_revision(Resharder& resharder, application::StoredHistory stored, const Document& document,
+                  const Layouts& layouts, const application::SigningKeys& keys) {
+  application::Revision next = stored.history.back();
+  ++next.number;
+  next.unix_ms = resharder.manifest().created_ms;
+  next.author = "shoal journal import";
+  next.note = "resharding";
+  next.consents.clear();
+  for (const auto& [log, layout] : layouts) {
+    set_type_key(next.document, layout.type, "shards", std::to_string(layout.shard_count()));
+    set_type_key(next.document, layout.type, "partitioner", fmt::format("\"{}\"", layout.partitioner));
+    set_type_key(next.document, layout.type, "id_separator", type_key(document, layout.type, "id_separator"));
+    next.definitions[layout.type] = next.number;
+  }
+  stored.history.push_back(std::move(next));
+  application::trim(stored.history);
+  const journal::LogShard shard{journal::type_number(journal::application_type), journal::revisions_shard};
+  const ExportedLog& log = *std::ranges::find(resharder.manifest().logs, shard, &ExportedLog::log_shard);
+  const journal::Sequence begin{log.first.value + log.records};
+  const std::string blob = history_blob_of(stored.history, journal::Sequence{begin.value + 1}, keys);
+  resharder.add(shard, journal::CheckpointBegin{});
+  for (std::uint32_t index = 0, count = application::piece_count(blob.size()); index < count; ++index) {
+    const auto piece =
+        std::string_view(blob).substr(index * application::piece_bytes, application::piece_bytes);
+    resharder.add(shard, application::piece_of(application::history_blob, index, count, piece));
+  }
+  resharder.add(shard, journal::CheckpointEnd{begin});
+}
+
+}  // namespace shoal::backup
