@@ -411,16 +411,18 @@ bool Sharding::may_reopen(TypeNumber type, std::uint64_t definition) const {
 void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<HealthIssue>& found) const {
   using Kind = HealthIssue::Kind;
   const std::optional<Now> lease = lease_end();
-  const auto is_unreachable = [](const auto& each) { return each.second.presence == Presence::unreachable; };
-  if (lease && !member_list_.would_survive()) {
+  // A member that is leaving or down is never assigned a shard again.
+  const bool has_rival = std::ranges::any_of(member_list_.entries(), [](const auto& each) {
+    return each.second.presence == Presence::unreachable && each.second.state < cluster::MemberState::leaving;
+  });
+  if (lease && has_rival && !member_list_.would_survive()) {
     found.push_back({Kind::minority, fmt::format("this host does not reach a majority of the members: {}",
                                                  arbiter_->blocker())});
-  } else if (lease && now_ms - election_.announced_ms() >= config_.silence_ms &&
-             std::ranges::any_of(member_list_.entries(), is_unreachable)) {
+  } else if (lease && has_rival && now_ms - election_.announced_ms() >= config_.silence_ms) {
     found.push_back({Kind::minority,
                      fmt::format("members are unreachable, and may have taken over this host's shards: {}",
                                  arbiter_->blocker())});
-  } else if (!member_list_.would_survive()) {
+  } else if (!lease && !member_list_.would_survive()) {
     found.push_back({Kind::minority,
                      "this host is on the losing side of a network partition, so no shard moves",
                      "restore the network"});

@@ -104,7 +104,7 @@ bool KafkaLog::try_submit(LogShard shard, CommitPriority priority) {
 }
 
 bool KafkaLog::has_capacity() const {
-  return !is_away_ && !shared_.is_blocked && shared_.bytes_waiting < options_.append_bytes_max;
+  return !shared_.is_blocked && shared_.bytes_waiting < options_.append_bytes_max;
 }
 
 void KafkaLog::close(LogShard shard) {

@@ -25,7 +25,6 @@ management::Severity severity_of(sharding::HealthIssue::Kind kind) {
     case Kind::type_mismatch:
     case Kind::host_stalled:
     case Kind::sidelined:
-    case Kind::lease_expired:
       return Severity::unready;
     case Kind::no_coordinator:
     case Kind::no_table:

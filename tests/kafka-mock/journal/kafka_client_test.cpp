@@ -82,7 +82,7 @@ TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {
   side.log->submit();
   side.wait_for([&] { return !side.full.empty(); });
   EXPECT_THAT(side.full, ElementsAre(HasSubstr("the journal is blocked: no broker")));
-  EXPECT_FALSE(side.log->has_capacity());
+  EXPECT_TRUE(side.log->has_capacity());
   cluster_.set_up();
   side.wait_for([&] { return side.through[side.shard(0)] == Sequence(2); });
   EXPECT_TRUE(side.failures.empty());

@@ -134,6 +134,25 @@ Outcome nobody_reaches_the_journal_in_a_split(std::uint64_t seed, ShardingBug bu
   return site.settle();
 }
 
+Outcome hosts_stop_while_the_journal_is_down(std::uint64_t seed, ShardingBug bug) {
+  Site site(3, seed, bug);
+  site.lose_journal({0, 1, 2});
+  site.world.run_for(5'000);
+  const Nodes stopped = seed / 3 % 2 == 0 ? Nodes{2} : Nodes{1, 2};
+  for (const std::size_t node : stopped) site.world.leave(node);
+  site.world.run_for(5'000);
+  for (const std::size_t node : stopped) {
+    if (site.world.is_running(node)) site.hosts.crash(node);
+  }
+  const auto may_have_lost = [&] {
+    const auto issues = site.hosts.sharding(0).issues(site.world.clock_ms(0));
+    return std::ranges::count(issues, sharding::HealthIssue::Kind::minority, &sharding::HealthIssue::kind) >
+           0;
+  };
+  site.hosts.expect(!site.world.run_until(30'000, may_have_lost), "a host that has left is no rival");
+  return site.settle();
+}
+
 Outcome the_journal_is_down_for_all(std::uint64_t seed, ShardingBug bug) {
   Site site(3, seed, bug);
   site.lose_journal({0, 1, 2});
@@ -255,6 +274,7 @@ const std::vector<ShardingScenario>& split_stories() {
       {"one_of_two_dies", one_of_two_dies},
       {"a_host_goes_silent", a_host_goes_silent},
       {"nobody_reaches_the_journal_in_a_split", nobody_reaches_the_journal_in_a_split},
+      {"hosts_stop_while_the_journal_is_down", hosts_stop_while_the_journal_is_down},
       {"the_journal_is_down_for_all", the_journal_is_down_for_all},
       {"one_is_dead_and_one_flaps", one_is_dead_and_one_flaps},
       {"all_restart_together", all_restart_together},

@@ -307,7 +307,7 @@ TEST_F(KafkaLogTest, ACheckpointThatIsCommittedDeletesOnceNoReadNeedsWhatIsBelow
   EXPECT_THAT(two_.sequences, ElementsAre(7, 8)) << "from the checkpoint on";
 }
 
-TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
+TEST_F(KafkaLogTest, AnOutageIsReportedOnceWhileAWriteWaits) {
   one_.claim();
   const auto away = [](KafkaEvents& events) { events.broker_away("no broker answers"); };
   one_.client->inject(away);
@@ -319,10 +319,9 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   one_.client->inject(away);
   one_.poll();
   EXPECT_THAT(one_.full, ElementsAre("no broker answers"));
-  EXPECT_FALSE(one_.log->has_capacity());
+  EXPECT_TRUE(one_.log->has_capacity()) << "the lane still serves its other types";
   EXPECT_EQ(one_.through, Sequence(0));
   one_.settle();
-  EXPECT_TRUE(one_.log->has_capacity());
   EXPECT_EQ(one_.capacity, 1);
   EXPECT_EQ(one_.through, Sequence(1));
 
@@ -333,7 +332,6 @@ TEST_F(KafkaLogTest, WhileNoBrokerAnswersNothingIsBegun) {
   EXPECT_TRUE(one_.client->land(0, Landing::failed));
   one_.poll();
   EXPECT_EQ(one_.failures.size(), 1U);
-  EXPECT_TRUE(one_.log->has_capacity()) << "it may be claimed again";
 }
 
 TEST_F(KafkaLogTest, AFetchThatFailsIsSaidOfWhatItWasFor) {
