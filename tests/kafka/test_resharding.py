@@ -18,7 +18,7 @@ import topics
 from broker import free_ports
 from host_case import HostCase
 from test_delays import read_days, seconds_of
-from test_forwarding import JAVA, KEYS, PATIENT, PYTHON, Member, RoundsCase
+from rounds_case import JAVA, KEYS, PATIENT, PYTHON, Member, RoundsCase
 
 LONG = os.environ.get("SHOAL_TEST_LONG") == "1"
 HOUR_MS, DAY_MS, OFFSET_MS = 3_600_000, 86_400_000, 7_200_000
