@@ -39,6 +39,13 @@ const char* name_of(MemberState state) {
   return names[static_cast<std::size_t>(state)];
 }
 
+std::string_view Profile::zone() const {
+  for (const std::string_view role : roles) {
+    if (role.starts_with(zone_role_prefix)) return role.substr(zone_role_prefix.size());
+  }
+  return {};
+}
+
 bool Profile::has_role(const std::string& role) const {
   return std::find(roles.begin(), roles.end(), role) != roles.end();
 }

@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "shoal/base/ids.hpp"
@@ -32,6 +33,9 @@ enum class MemberState : std::uint8_t { joining, weakly_up, up, leaving, exiting
 
 const char* name_of(MemberState state);
 
+// A node's zone is gossiped as a role with this prefix, which nodes of every release relay.
+inline constexpr std::string_view zone_role_prefix = "_zone_";
+
 // The part of a member that is constant during an incarnation.
 struct Profile {
   std::string name;
@@ -43,6 +47,7 @@ struct Profile {
   std::string release{};  // of Shoal, such as "0.1.0"
 
   bool has_role(const std::string& role) const;
+  std::string_view zone() const;  // empty if the node has none
 };
 
 // The nodes that suspect an incarnation of having failed. Only the `observers_max` smallest uids are stored.

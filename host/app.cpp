@@ -202,6 +202,7 @@ Result<void> Host::start() {
   guard_signals();
   SHOAL_TRYV(budget_.check());
   SHOAL_TRYV(ports_.read_credentials());
+  if (!config_.node.zone.empty()) loaded_.config.kafka.client.try_emplace(kafka::rack_key, config_.node.zone);
   SHOAL_TRY(credentials, kafka::CredentialWatch::start(loaded_.config.kafka, "shoal-" + config_.node.name));
   credentials_ = std::move(credentials);
   current_.set(config_);  // with the credentials

@@ -26,6 +26,7 @@ void describe(Fields& fields, MemberWithLoad& member) {
   describe(fields, static_cast<ClusterMember&>(member));
   fields.name("MemberWithLoad", "A member and its load.");
   fields.add("release", member.release, "Its release of Shoal.");
+  fields.add("zone", member.zone, "Its `node.zone`, if it has one.").null_if_empty();
   fields.add("load", member.load, "Null until the member has reported.");
 }
 

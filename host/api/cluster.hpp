@@ -36,6 +36,7 @@ struct ClusterMember {
   std::vector<std::string> observers;
   std::optional<MemberLoad> load{};  // appears in the JSON only for a MemberWithLoad
   std::string release{};             // likewise
+  std::string zone{};                // likewise
 };
 
 void describe(Fields& fields, ClusterMember& member);

@@ -48,6 +48,7 @@ void describe(Fields& fields, ShardActivity& shard) {
 void describe(Fields& fields, HostActivity& host) {
   fields.add("name", host.name, "The host's name.");
   fields.add("status", host.status, "Its membership state, such as `Up`, or `Unreachable`.");
+  fields.add("zone", host.zone, "Its `node.zone`, if it has one.").null_if_empty();
   fields.add("busy_percent", host.busy_percent, "The time its lanes were busy. Null if it did not reply.");
   fields.add("entities", host.entities, "Entities active in memory.");
   fields.add("turns", host.turns, "Records and messages processed, per second.");

@@ -105,6 +105,7 @@ struct HostActivity {
   std::uint64_t entities = 0;
   double turns = 0;
   std::string cells{};
+  std::string zone{};
 };
 
 void describe(Fields& fields, HostActivity& host);

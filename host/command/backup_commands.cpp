@@ -109,10 +109,9 @@ Result<std::chrono::milliseconds> read_turn_pause(std::string_view text) {
 }
 
 Result<config::Loaded> load_for_backup(const ConfigSource& source, const Process& process) {
-  SHOAL_TRY(loaded, load_configuration(source, process));
   process::start_logging({"warning", "text"});
   process::create_private_files();
-  return loaded;
+  return load_with_login(source, process);
 }
 
 void add_export(const Command& command) {

@@ -13,6 +13,7 @@
 #include "host/command/command_options.hpp"
 #include "host/config/explain.hpp"
 #include "host/kafka/client_config.hpp"
+#include "host/kafka/credential_watch.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
@@ -93,6 +94,15 @@ void add_print_config(const Command& command) {
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process) {
   SHOAL_TRY(loaded, read_configuration(source, process));
   SHOAL_TRYV(kafka::check_client_keys(loaded.config.kafka.client));
+  return loaded;
+}
+
+Result<config::Loaded> load_with_login(const ConfigSource& source, const Process& process) {
+  SHOAL_TRY(loaded, load_configuration(source, process));
+  config::Kafka& kafka = loaded.config.kafka;
+  if (!kafka.has_token_source() || source.secret_files == config::SecretFiles::skip) return loaded;
+  SHOAL_TRY(watch, kafka::CredentialWatch::start(kafka, "shoal-command"));
+  kafka.credentials = {std::shared_ptr(std::move(watch)), kafka.credentials.get()};
   return loaded;
 }
 

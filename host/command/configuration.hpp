@@ -21,5 +21,7 @@ struct ConfigSource {
 // Merges the file, the environment and --set, and validates the result, including librdkafka's properties.
 // The error is bad_config, with one line for each problem.
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process);
+// The same for a command that connects to Kafka. A token is renewed as long as `kafka.credentials` is in use.
+Result<config::Loaded> load_with_login(const ConfigSource& source, const Process& process);
 
 }  // namespace shoal::command

@@ -70,7 +70,7 @@ void DevProcesses::await_end(const Child& child) {
 
 bool DevProcesses::run_tool(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), "env");
-  auto started = strategies::ChildProcess::start("/usr/bin/env", std::move(arguments));
+  auto started = process::ChildProcess::start("/usr/bin/env", std::move(arguments));
   if (!started) {
     report(started.error().message);
     return false;
@@ -89,7 +89,7 @@ bool DevProcesses::run_tool(std::vector<std::string> arguments) {
 
 Result<void> DevProcesses::start_host(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), "shoal");
-  SHOAL_TRY(started, strategies::ChildProcess::start("/proc/self/exe", std::move(arguments)));
+  SHOAL_TRY(started, process::ChildProcess::start("/proc/self/exe", std::move(arguments)));
   host_ = std::make_unique<Child>(Child{std::move(started)});
   return success();
 }

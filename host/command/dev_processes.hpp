@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "host/command/source_watcher.hpp"
+#include "host/process/child_process.hpp"
 #include "host/process/stop_signals.hpp"
-#include "host/strategies/child_process.hpp"
 
 namespace shoal::command {
 
@@ -50,7 +50,7 @@ class DevProcesses {
  private:
   // A child process, and whether its output is still open.
   struct Child {
-    std::unique_ptr<strategies::ChildProcess> process;
+    std::unique_ptr<process::ChildProcess> process;
     bool is_writing = true;
   };
 

@@ -60,8 +60,8 @@ Result<void> add_stored_requirements(control::KafkaRequirements& required, const
                                      ConfigSource source, const Process& process) {
   constexpr std::chrono::seconds timeout{3};
   if (configured.journal.log == "kafka") source.secret_files = config::SecretFiles::read;
-  SHOAL_TRY(loaded, load_configuration(source, process));
   spdlog::set_level(spdlog::level::off);
+  SHOAL_TRY(loaded, load_with_login(source, process));
   SHOAL_TRY(journal, control::open_journal(loaded.config, control::JournalUser::command, timeout));
   SHOAL_TRY(stored, backup::history_in(*journal));
   if (stored.history.empty()) return success();

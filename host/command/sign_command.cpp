@@ -70,7 +70,7 @@ void add_sign_command(const Command& journal) {
       .form("DIGEST");
   command.footer("Hosts may be running. Without node.module_key_file, the command removes the signature.");
   command.action([&, command]() -> Exit {
-    SHOAL_TRY(loaded, load_configuration(source, command.process()));
+    SHOAL_TRY(loaded, load_with_login(source, command.process()));
     process::start_logging({"warning", "text"});
     process::create_private_files();
     Exit outcome = run_sign(loaded.config, accepted);

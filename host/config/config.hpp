@@ -27,6 +27,7 @@ inline constexpr std::uint32_t latency_ms_default = 50;
 struct Node {
   bool is_name_configured = false;       // otherwise the name is the machine's, which several hosts may share
   std::string name;                      // defaults to the machine's host name
+  std::string zone{};                    // empty if the host has none
   std::filesystem::path data_dir;        // only one host at a time can use it
   std::uint32_t lanes = 0;               // the number of worker threads; at least 1 after loading
   std::uint16_t management_port = 8558;  // 0 selects any free port
@@ -91,10 +92,15 @@ struct Kafka {
   std::string bootstrap_servers;                // empty if the host does not use Kafka
   std::map<std::string, std::string> client;    // librdkafka's properties
   std::uint32_t transaction_interval_ms = 100;  // for types with exactly-once output
+  // At most one of these is set. It provides the OAUTHBEARER token.
+  std::filesystem::path token_file{};
+  std::vector<std::string> token_command{};
   // The files from which properties of `client` were read, by property.
   std::map<std::string, std::filesystem::path> secret_files{};
   // A running host sets this, so that its clients follow renewed files (see kafka::CredentialWatch).
   std::shared_ptr<journal::KafkaCredentials> credentials{};
+
+  bool has_token_source() const { return !token_file.empty() || !token_command.empty(); }
 };
 
 struct Journal {

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include <cstring>
 #include <set>
 #include <utility>
 
@@ -162,6 +163,26 @@ void check_journal(const Config& config, std::vector<Problem>& problems) {
   }
 }
 
+void check_token(const Kafka& kafka, std::vector<Problem>& problems) {
+  if (!kafka.has_token_source()) return;
+  const auto has = [&](const char* key, const char* value) {
+    const auto found = kafka.client.find(key);
+    return found != kafka.client.end() && ::strcasecmp(found->second.c_str(), value) == 0;
+  };
+  const auto report = [&](std::string_view problem) {
+    const char* const key = kafka.token_file.empty() ? "token_command" : "token_file";
+    problems.push_back({Origin{}, fmt::format("kafka.{} {}", key, problem)});
+  };
+  if (!kafka.token_file.empty() && !kafka.token_command.empty())
+    report("and kafka.token_command are both set: remove one");
+  if (has("sasl.oauthbearer.method", "oidc"))
+    report("and sasl.oauthbearer.method = \"oidc\" both provide the token: remove one");
+  if ((!has("sasl.mechanism", "OAUTHBEARER") && !has("sasl.mechanisms", "OAUTHBEARER")) ||
+      (!has("security.protocol", "sasl_ssl") && !has("security.protocol", "sasl_plaintext"))) {
+    report(R"(needs security.protocol = "sasl_ssl" and sasl.mechanism = "OAUTHBEARER" in [kafka.client])");
+  }
+}
+
 void check_needs_kafka(const Config& config, const Places& places, std::vector<Problem>& problems) {
   if (!config.kafka.bootstrap_servers.empty()) return;
   for (std::size_t i = 0; i < config.sources.size(); ++i) {
@@ -211,6 +232,7 @@ void check_application(const Config& config, const Places& places, std::vector<P
   for (const EntityType& type : config.types) check_renamed(config, type, problems);
   check_outputs(config, problems);
   check_strategies(config, problems);
+  check_token(config.kafka, problems);
 }
 
 void check_requirements(const Config& config, const Places& places, std::vector<Problem>& problems) {

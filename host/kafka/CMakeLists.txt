@@ -1,5 +1,6 @@
 # Everything with librdkafka. What includes the headers of this folder needs none of librdkafka's.
 find_package(spdlog REQUIRED)
+pkg_check_modules(libsodium REQUIRED IMPORTED_TARGET libsodium)
 
 shoal_library(shoal_kafka
   SOURCES
@@ -25,11 +26,13 @@ shoal_library(shoal_kafka
     producing.cpp
     read_ahead.cpp
     record_scan.cpp
+    token_source.cpp
     topic_name.cpp
     topic_sample.cpp
     topics.cpp
     transactional_producer.cpp
-  LINKS shoal_config shoal_journal_kafka shoal_api Threads::Threads)
-target_link_libraries(shoal_kafka PRIVATE shoal_rdkafka spdlog::spdlog)
+  LINKS shoal_config shoal_journal_kafka shoal_api shoal_process Threads::Threads)
+target_link_libraries(shoal_kafka PRIVATE shoal_rdkafka spdlog::spdlog nlohmann_json::nlohmann_json
+                                          PkgConfig::libsodium)
 
 add_subdirectory(feed)

@@ -183,6 +183,7 @@ KeysByKind keys_by_kind(const std::map<std::string, std::string>& client) {
   const KeyScopes scopes;
   KeysByKind keys;
   for (const auto& [key, value] : client) {
+    if (key == rack_key) continue;
     const KeyScope scope = scopes.scope_of(key);
     if (scope != KeyScope::consumer) keys.producer.emplace_back(key, value);
     if (scope != KeyScope::producer) keys.consumer.emplace_back(key, value);

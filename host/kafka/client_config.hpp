@@ -12,6 +12,10 @@
 
 namespace shoal::kafka {
 
+// Only the consumers of sources get this property. The other readers, such as the journal's, rely on having
+// reached the end of a partition, and a follower's end may lag behind the leader's.
+inline constexpr const char* rack_key = "client.rack";
+
 // Every property that librdkafka knows is accepted, except those that would break the mapping of keys to
 // shards, could lose records, or are set by the host itself. The error is bad_config, with one line per
 // property. librdkafka validates the values, and secret values never appear in a message. [control]

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/kafka/client_config.hpp"
 #include "journal/kafka/fetch_queue.hpp"
 
 namespace shoal::kafka {
@@ -32,8 +33,9 @@ std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
   return settings;
 }
 
-std::vector<Setting> consumer_fixed(const std::string& group) {
+std::vector<Setting> consumer_fixed(const config::Kafka& kafka, const std::string& group) {
   return {
+      {rack_key, kafka.client.contains(rack_key) ? kafka.client.at(rack_key) : ""},
       {"group.id", group},
       {"enable.auto.commit", "false"},
       {"enable.auto.offset.store", "false"},

@@ -14,7 +14,7 @@ namespace shoal::kafka {
 
 // The properties that `[kafka.client]` can override, and those that it cannot.
 std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options);
-std::vector<Setting> consumer_fixed(const std::string& group);
+std::vector<Setting> consumer_fixed(const config::Kafka& kafka, const std::string& group);
 
 // Makes a running consumer follow a FetchPacer, unless `[kafka.client]` sets its wait. [lane]
 class PacedFetches {

@@ -23,6 +23,11 @@ using management::HealthIssue;
 
 constexpr std::chrono::seconds watch_interval{1};
 constexpr std::chrono::seconds retry_interval_max{30};  // for files that are not accepted
+constexpr std::chrono::seconds token_command_timeout{20};
+constexpr std::chrono::seconds token_retry_interval_max{8};
+// A command is rerun after half of its token's remaining lifetime, or after this time.
+constexpr std::chrono::seconds token_interval_max{300};
+constexpr std::chrono::seconds opaque_token_interval{60};
 constexpr int trial_attempts_max = 5;
 constexpr std::chrono::seconds trial_attempt_timeout{2};
 constexpr std::uintmax_t watched_bytes_max = 16 * 1024 * 1024;  // the rest of a file is not watched
@@ -51,11 +56,14 @@ std::size_t login_digest(const config::Kafka& kafka) {
 }
 
 Result<journal::KafkaLogin> login_of(const config::Kafka& kafka) {
-  return journal::KafkaLogin::load({kafka.client.begin(), kafka.client.end()});
+  SHOAL_TRY(login, journal::KafkaLogin::load({kafka.client.begin(), kafka.client.end()}));
+  if (kafka.has_token_source()) login.token = kafka.credentials ? kafka.credentials->login().token : "";
+  return login;
 }
 
 bool is_renewable(const std::string& key) {
-  return key == "sasl.username" || key == "sasl.password" || key.starts_with("ssl.");
+  return key == "sasl.username" || key == "sasl.password" || key == "sasl.oauthbearer.client.secret" ||
+         key.starts_with("ssl.");
 }
 
 HealthIssue not_renewed(std::string cause, std::string next_step = {}) {
@@ -63,6 +71,23 @@ HealthIssue not_renewed(std::string cause, std::string next_step = {}) {
           .message = "the changed Kafka credentials are not in effect, and the former ones stay in use",
           .cause = std::move(cause),
           .next_step = std::move(next_step)};
+}
+
+HealthIssue token_not_renewed(const Token& former, std::string cause) {
+  const bool is_usable = !former.value.empty() && !former.has_expired();
+  return {.code = "credentials_invalid",
+          .message = is_usable ? "the Kafka token cannot be renewed, and the former one stays in use"
+                               : "this host has no valid Kafka token",
+          .cause = std::move(cause),
+          .next_step = "repair what provides the token; the host retries by itself",
+          .severity = is_usable ? HealthIssue::Level::warning : HealthIssue::Level::error};
+}
+
+std::chrono::seconds renewal_interval(const config::Kafka& kafka, const Token& token) {
+  if (!kafka.token_file.empty()) return {};
+  if (!token.expiry) return opaque_token_interval;
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  return std::min((*token.expiry - now) / 2, token_interval_max);
 }
 
 std::optional<HealthIssue> expiry_issue(const journal::KafkaCredentials& credentials) {
@@ -88,7 +113,7 @@ Result<std::unique_ptr<CredentialWatch>> CredentialWatch::start(config::Kafka& k
   SHOAL_TRYV(check_client_keys(kafka.client));
   const std::size_t digest = login_digest(kafka);  // before loading, so that no change is missed
   SHOAL_TRY(login, login_of(kafka));
-  if (!login.tls && kafka.secret_files.empty()) return std::unique_ptr<CredentialWatch>();
+  if (!login.tls && !login.token && kafka.secret_files.empty()) return std::unique_ptr<CredentialWatch>();
   kafka.credentials = std::make_shared<journal::KafkaCredentials>(std::move(login));
   return std::unique_ptr<CredentialWatch>(new CredentialWatch(kafka, std::move(client_id), digest));
 }
@@ -118,7 +143,7 @@ void CredentialWatch::run() {
   std::size_t tried = 0;
   std::chrono::seconds backoff = watch_interval;
   std::chrono::steady_clock::time_point retry_at;
-  while (pause(watch_interval)) {
+  for (refresh_token(); pause(watch_interval); refresh_token()) {
     config::Kafka on_disk = kafka_;
     for (const auto& [key, path] : kafka_.secret_files) on_disk.client[key] = watched_content(path);
     const std::size_t digest = login_digest(on_disk);
@@ -146,23 +171,55 @@ HealthIssue CredentialWatch::refresh() {
                             "restart the host before the former value is revoked");
     }
   }
-  const Result<void> outcome = renew(std::move(renewed));
+  const Result<void> outcome = renew(renewed);
   return outcome ? warning : not_renewed(outcome.error().message);
 }
 
-Result<void> CredentialWatch::renew(config::Kafka renewed) {
+Result<void> CredentialWatch::renew(const config::Kafka& renewed) {
   const std::size_t digest = login_digest(renewed);
   if (digest == digest_) return success();
   SHOAL_TRY(login, login_of(renewed));
-  renewed.credentials = std::make_shared<journal::KafkaCredentials>(login);
-  SHOAL_TRYV(try_login(renewed));
+  SHOAL_TRYV(try_login(login));
   kafka_.credentials->replace(std::move(login));
   digest_ = digest;
   spdlog::info("the renewed Kafka credentials are in effect for new connections");
   return success();
 }
 
-Result<void> CredentialWatch::try_login(const config::Kafka& kafka) {
+void CredentialWatch::refresh_token() {
+  if (!kafka_.has_token_source() || std::chrono::steady_clock::now() < token_due_) return;
+  const Result<void> outcome = renew_token();
+  HealthIssue issue;
+  if (outcome) {
+    token_backoff_ = {};
+    token_due_ = std::chrono::steady_clock::now() + renewal_interval(kafka_, token_);
+  } else {
+    token_backoff_ = std::clamp(2 * token_backoff_, watch_interval, token_retry_interval_max);
+    token_due_ = std::chrono::steady_clock::now() + token_backoff_;
+    issue = token_not_renewed(token_, outcome.error().message);
+  }
+  const std::lock_guard lock(mutex_);
+  if (!outcome && !is_stopping_ && issue.message != token_issue_.message)
+    spdlog::warn("{}", management::issue_line(issue));
+  token_issue_ = std::move(issue);
+}
+
+Result<void> CredentialWatch::renew_token() {
+  SHOAL_TRY(token, fetch_token(kafka_, token_command_timeout, [this] { return pause({}); }));
+  if (token.value == token_.value) return success();
+  journal::KafkaLogin login = kafka_.credentials->login();
+  login.token = token.value;
+  // An outage must not keep the clients on a token that expires meanwhile.
+  const Result<void> tried = token_.value.empty() ? Result<void>(success()) : try_login(login);
+  if (!tried && tried.error().code == ErrorCode::refused) return tried;
+  kafka_.credentials->replace(std::move(login));
+  token_ = std::move(token);
+  return success();
+}
+
+Result<void> CredentialWatch::try_login(const journal::KafkaLogin& login) {
+  config::Kafka kafka = kafka_;
+  kafka.credentials = std::make_shared<journal::KafkaCredentials>(login);
   const std::vector<Setting> defaults{{"client.id", client_id_}, {"log_level", "0"}};
   // Each failed login is logged by the broker, and may count towards a lockout.
   const std::vector<Setting> fixed{{"reconnect.backoff.ms", "2000"}, {"reconnect.backoff.max.ms", "2000"}};
@@ -177,7 +234,8 @@ Result<void> CredentialWatch::try_login(const config::Kafka& kafka) {
       return success();
     static_cast<void>(rd_kafka_poll(client.get(), 0));
   }
-  return error(ErrorCode::unreachable, "no broker has accepted them: {}", connections.no_answer());
+  return error(connections.is_login_rejected() ? ErrorCode::refused : ErrorCode::unreachable,
+               "no broker has accepted them: {}", connections.no_answer());
 }
 
 management::Check CredentialWatch::check() const {
@@ -185,6 +243,9 @@ management::Check CredentialWatch::check() const {
   const auto expiry = expiry_issue(*kafka_.credentials);
   if (expiry && expiry->severity == HealthIssue::Level::error)
     check.add(management::Severity::unhealthy, *expiry);
+  const std::lock_guard lock(mutex_);
+  if (!token_issue_.code.empty() && token_issue_.severity == HealthIssue::Level::error)
+    check.add(management::Severity::unhealthy, token_issue_);
   return check;
 }
 
@@ -193,6 +254,8 @@ void CredentialWatch::add_warnings(std::vector<HealthIssue>& issues) const {
   if (expiry && expiry->severity == HealthIssue::Level::warning) issues.push_back(*expiry);
   const std::lock_guard lock(mutex_);
   if (!warning_.code.empty()) issues.push_back(warning_);
+  if (!token_issue_.code.empty() && token_issue_.severity == HealthIssue::Level::warning)
+    issues.push_back(token_issue_);
 }
 
 }  // namespace shoal::kafka

@@ -343,7 +343,8 @@ Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& 
   state->wake_fd = options.wake_fd;
   state->options = options;
   if (options.names_group) state->group = group;
-  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, consumer_defaults(options), consumer_fixed(group)));
+  const std::vector<Setting> fixed = consumer_fixed(kafka, group);
+  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, consumer_defaults(options), fixed));
   rd_kafka_conf_set_opaque(conf.get(), state.get());
   rd_kafka_conf_set_error_cb(conf.get(), &State::on_error);
   rd_kafka_conf_set_log_cb(conf.get(), [](auto* client, int level, auto* facility, auto* text) {

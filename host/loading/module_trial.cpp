@@ -20,10 +20,10 @@
 #include "host/loading/module_fit.hpp"
 #include "host/loading/sink_writers.hpp"
 #include "host/modules/generation.hpp"
+#include "host/process/child_process.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
-#include "host/strategies/child_process.hpp"
 
 namespace shoal::control {
 
@@ -212,12 +212,12 @@ Result<TriedModule> try_module(const Trial& trial) {
                                      trial.copy, trial.source, ","};
   for (const std::string& module : trial.mapped_modules) arguments.back() += module + ",";
   arguments.insert(arguments.end(), trial.loaded_copies.begin(), trial.loaded_copies.end());
-  const auto started = strategies::ChildProcess::start("/proc/self/exe", std::move(arguments));
+  const auto started = process::ChildProcess::start("/proc/self/exe", std::move(arguments));
   if (!started) {
     return error(ErrorCode::unavailable, "{}cannot start the child process that test-loads the module: {}",
                  modules::about_file(trial.source), started.error().message);
   }
-  const strategies::ChildProcess& child = *started.value();
+  const process::ChildProcess& child = *started.value();
   std::string input = framed(trial.settings);
   std::string answer;
   std::string output;
@@ -257,12 +257,12 @@ void try_module_if_asked(int argument_count, char** arguments) {
   std::string input;
   while (!unframed(input)) {
     // The host may have died before it armed the lifeline, which it does before it sends anything.
-    if (!wait_for(strategies::channel_in_child, POLLIN)) std::_Exit(process::exit_failed);
-    read_available(strategies::channel_in_child, input, SIZE_MAX);
+    if (!wait_for(process::channel_in_child, POLLIN)) std::_Exit(process::exit_failed);
+    read_available(process::channel_in_child, input, SIZE_MAX);
   }
   std::string answer = framed(encode_answer(map_in_child(all, *unframed(input))));
-  while (!answer.empty() && send_available(strategies::channel_in_child, answer))
-    wait_for(strategies::channel_in_child, POLLOUT);
+  while (!answer.empty() && send_available(process::channel_in_child, answer))
+    wait_for(process::channel_in_child, POLLOUT);
   std::_Exit(answer.empty() ? process::exit_ok : process::exit_failed);
 }
 

@@ -73,6 +73,8 @@ Result<ClusterNodeOptions> options_of(const config::Config& config) {
   options.name = config.node.name;
   options.roles = from.roles;
   if (needs_journal(config)) options.roles.emplace_back(journal_role);
+  if (!config.node.zone.empty())
+    options.roles.push_back(std::string(cluster::zone_role_prefix) + config.node.zone);
   if (!from.key_file.empty()) {
     auto own = transport::read_key_pair(from.key_file);
     if (!own) return error(ErrorCode::bad_config, "cluster.key_file: {}", own.error().message);

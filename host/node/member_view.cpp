@@ -43,7 +43,9 @@ management::ClusterMember view_of(const cluster::Profile& profile, cluster::Memb
   view.uid = profile.uid.value;
   view.status = status_name(state);
   view.roles = profile.roles;
+  std::erase_if(view.roles, [](const auto& role) { return role.starts_with(cluster::zone_role_prefix); });
   view.release = profile.release;
+  view.zone = profile.zone();
   return view;
 }
 

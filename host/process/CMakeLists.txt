@@ -1,5 +1,6 @@
 shoal_library(shoal_process
   SOURCES
+    child_process.cpp
     data_directory.cpp
     free_memory.cpp
     log_line.cpp

@@ -1,7 +1,6 @@
 shoal_library(shoal_strategies
   SOURCES
     ask_file.cpp
-    child_process.cpp
     serve.cpp
     settings_table.cpp
     strategy_pool.cpp

@@ -17,9 +17,9 @@
 
 #include "host/modules/config_view.hpp"
 #include "host/modules/generation.hpp"
+#include "host/process/child_process.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
-#include "host/strategies/child_process.hpp"
 #include "host/strategies/frame.hpp"
 #include "shoal/allocation_json.hpp"
 #include "shoal/base/assert.hpp"
@@ -43,7 +43,8 @@ class HostChannel {
     std::string bytes;
     append_frame(bytes, exchange_, text);
     for (std::size_t done = 0; done < bytes.size();)
-      done += transferred(::send(channel_in_child, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL));
+      done += transferred(
+          ::send(process::channel_in_child, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL));
   }
 
  private:
@@ -56,7 +57,7 @@ class HostChannel {
   static std::string read(std::size_t count) {
     std::string bytes(count, '\0');
     for (std::size_t done = 0; done < count;)
-      done += transferred(::recv(channel_in_child, bytes.data() + done, count - done, 0));
+      done += transferred(::recv(process::channel_in_child, bytes.data() + done, count - done, 0));
     return bytes;
   }
 
@@ -131,7 +132,7 @@ AllocationAnswer answer_of(const Served& served, const std::string& settings, co
 
 void serve_if_asked(int argument_count, char** arguments) {
   if (argument_count != 3 || std::string_view(arguments[1]) != serve_word) return;
-  if (::fcntl(channel_in_child, F_SETFD, FD_CLOEXEC) != 0) {
+  if (::fcntl(process::channel_in_child, F_SETFD, FD_CLOEXEC) != 0) {
     std::fputs("this command is internal to the host: try 'shoal strategy plan TYPE --module FILE'\n",
                stderr);
     std::_Exit(process::exit_usage);

@@ -63,8 +63,8 @@ std::string last_words_of(std::string_view output) {
 
 AllocationAnswer StrategyProcess::start(const IsCancelled& is_cancelled) {
   SHOAL_ASSERT(!child_);
-  auto child = ChildProcess::start(options_.program, {"shoal", serve_word, strategy_.name},
-                                   ChildProcess::Environment::empty);
+  auto child = process::ChildProcess::start(options_.program, {"shoal", serve_word, strategy_.name},
+                                            process::ChildProcess::Environment::empty);
   if (!child)
     return kill(AllocationFault::died,
                 fmt::format("its process cannot be started: {}", child.error().message));

@@ -19,7 +19,7 @@
 
 #include "cluster/sharding/protocol/policy.hpp"
 #include "host/modules/registry.hpp"
-#include "host/strategies/child_process.hpp"
+#include "host/process/child_process.hpp"
 #include "host/strategies/serve.hpp"
 #include "shoal/allocation_view.hpp"
 
@@ -71,7 +71,7 @@ class StrategyProcess {
 
   modules::Strategy strategy_;
   ProcessOptions options_;
-  std::unique_ptr<ChildProcess> child_;
+  std::unique_ptr<process::ChildProcess> child_;
   std::uint64_t exchange_count_ = 0;
   std::string output_;
 };

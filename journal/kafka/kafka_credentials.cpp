@@ -6,12 +6,16 @@
 #include <cstring>
 #include <ctime>
 #include <functional>
+#include <sstream>
+#include <utility>
 
 #include "journal/kafka/kafka_config.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::journal {
 namespace {
+
+constexpr const char* oidc_secret_key = "sasl.oauthbearer.client.secret";
 
 using OnTlsContext = std::function<void(SSL_CTX*)>;
 
@@ -60,6 +64,30 @@ Result<void> remove_tls_files(rd_kafka_conf_t* conf) {
   return set_kafka_key(conf, "ssl.ca.location", "/");
 }
 
+// Splits "KEY=VALUE,KEY=VALUE".
+std::vector<std::string> extensions_of(const std::string& text) {
+  std::vector<std::string> parts;
+  std::istringstream pairs(text);
+  for (std::string pair; std::getline(pairs >> std::ws, pair, ',');) {
+    const std::size_t equals = pair.find('=');
+    parts.push_back(pair.substr(0, equals));
+    parts.push_back(equals == std::string::npos ? "" : pair.substr(equals + 1));
+  }
+  return parts;
+}
+
+// librdkafka uses the lifetime only to ask for the next token, but the host renews it unasked.
+void set_token(rd_kafka_t* client, const KafkaLogin& login) {
+  const auto never = std::chrono::system_clock::now().time_since_epoch() + std::chrono::years(10);
+  std::vector<const char*> extensions;
+  for (const std::string& part : login.token_extensions) extensions.push_back(part.c_str());
+  KafkaErrorText text{};
+  if (rd_kafka_oauthbearer_set_token(client, login.token->c_str(), never / std::chrono::milliseconds(1), "",
+                                     extensions.data(), extensions.size(), text.data(),
+                                     text.size()) != RD_KAFKA_RESP_ERR_NO_ERROR)
+    rd_kafka_oauthbearer_set_token_failure(client, text.data());
+}
+
 std::chrono::sys_seconds seconds_of(const ASN1_TIME* time) {
   std::tm parts{};
   ::ASN1_TIME_to_tm(time, &parts);
@@ -73,6 +101,8 @@ Result<KafkaLogin> KafkaLogin::load(const KafkaKeys& properties) {
   for (const auto& [key, value] : properties) {
     if (key == "sasl.username") login.username = value;
     if (key == "sasl.password") login.password = value;
+    if (key == oidc_secret_key) login.oidc_secret = value;
+    if (key == "sasl.oauthbearer.extensions") login.token_extensions = extensions_of(value);
     if (key == "security.protocol" && ::strcasestr(value.c_str(), "ssl") != nullptr) {
       SHOAL_TRY(tls, load_tls_files(properties));
       login.tls = std::move(tls);
@@ -96,10 +126,10 @@ KafkaLogin KafkaCredentials::login() const {
 void KafkaCredentials::replace(KafkaLogin login) {
   {
     const std::lock_guard lock(login_mutex_);
-    login_ = std::move(login);
+    std::swap(login_, login);
   }
   const std::lock_guard lock(clients_mutex_);
-  for (rd_kafka_t* client : clients_) set_password(client);
+  for (rd_kafka_t* client : clients_) update(client, login);
 }
 
 Result<KafkaHandle> KafkaCredentials::make_client(rd_kafka_type_t type, KafkaConfHandle conf) {
@@ -107,6 +137,12 @@ Result<KafkaHandle> KafkaCredentials::make_client(rd_kafka_type_t type, KafkaCon
   if (current.tls) SHOAL_TRYV(remove_tls_files(conf.get()));
   if (!current.username.empty()) SHOAL_TRYV(set_kafka_key(conf.get(), "sasl.username", current.username));
   if (!current.password.empty()) SHOAL_TRYV(set_kafka_key(conf.get(), "sasl.password", current.password));
+  if (!current.oidc_secret.empty()) {
+    SHOAL_TRYV(set_kafka_key(conf.get(), oidc_secret_key, current.oidc_secret));
+    rd_kafka_conf_set_background_event_cb(conf.get(), on_background_event);
+  }
+  // The client's one request for a token then stays out of the queues that its owner polls.
+  if (current.token) rd_kafka_conf_enable_sasl_queue(conf.get(), 1);
   const auto on_context = [this](SSL_CTX* context) {
     SSL_CTX_set_app_data(context, this);
     ::SSL_CTX_set_info_callback(context, on_tls_event);
@@ -115,12 +151,32 @@ Result<KafkaHandle> KafkaCredentials::make_client(rd_kafka_type_t type, KafkaCon
   client.get_deleter().credentials = shared_from_this();
   const std::lock_guard lock(clients_mutex_);
   clients_.insert(client.get());
-  set_password(client.get());  // it may have been replaced meanwhile
+  update(client.get(), current);  // it may have been replaced meanwhile
   return client;
 }
 
-void KafkaCredentials::set_password(rd_kafka_t* client) const {
+// librdkafka has no function that replaces the OIDC secret, but reads it from the client's configuration for
+// each token request. Only the background thread reads it, so that thread must also change it. The result of
+// any admin request makes it call this function.
+void KafkaCredentials::on_background_event(rd_kafka_t* client, rd_kafka_event_t* event, void*) {
+  const KafkaEventHandle owned(event);
+  if (rd_kafka_event_type(event) != RD_KAFKA_EVENT_DESCRIBECLUSTER_RESULT) return;
+  const KafkaLogin current = static_cast<KafkaCredentials*>(rd_kafka_event_opaque(event))->login();
+  auto* const conf = const_cast<rd_kafka_conf_t*>(rd_kafka_conf(client));
+  const auto changed = rd_kafka_conf_set(conf, oidc_secret_key, current.oidc_secret.c_str(), nullptr, 0);
+  SHOAL_ASSERT(changed == RD_KAFKA_CONF_OK);
+}
+
+void KafkaCredentials::update(rd_kafka_t* client, const KafkaLogin& former) {
   const KafkaLogin current = login();
+  if (current.token && !current.token->empty()) set_token(client, current);
+  if (current.oidc_secret != former.oidc_secret) {
+    rd_kafka_AdminOptions_t* options = rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_DESCRIBECLUSTER);
+    rd_kafka_AdminOptions_set_request_timeout(options, 1, nullptr, 0);
+    rd_kafka_AdminOptions_set_opaque(options, this);
+    rd_kafka_DescribeCluster(client, options, KafkaQueueHandle(rd_kafka_queue_get_background(client)).get());
+    rd_kafka_AdminOptions_destroy(options);
+  }
   if (current.password.empty()) return;
   const rd_kafka_error_t* failure =
       rd_kafka_sasl_set_credentials(client, current.username.c_str(), current.password.c_str());

@@ -3,8 +3,8 @@
 // replaced while the clients run. Open connections are not affected. The clients share the ownership of the
 // object. [any-thread]
 //
-// librdkafka can replace a password, but reads certificates only when it creates a client. The clients
-// therefore get no TLS files. Instead, OpenSSL calls this class at the start of each handshake.
+// librdkafka can replace a password or a token, but reads certificates only when it creates a client. The
+// clients therefore get no TLS files. Instead, OpenSSL calls this class at the start of each handshake.
 
 #include <chrono>
 #include <memory>
@@ -12,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "journal/kafka/kafka_handles.hpp"
 
@@ -34,7 +35,11 @@ struct KafkaLogin {
   std::optional<Validity> certificate_validity() const;
 
   std::string username;
-  std::string password;             // empty unless the mechanism is PLAIN or SCRAM
+  std::string password;     // empty unless the mechanism is PLAIN or SCRAM
+  std::string oidc_secret;  // empty unless librdkafka requests its own tokens
+  // An OAUTHBEARER token. It is empty until the host has one, and nullopt if the host does not provide it.
+  std::optional<std::string> token;
+  std::vector<std::string> token_extensions;  // SASL extensions (RFC 7628), as keys and values in turn
   std::shared_ptr<ssl_ctx_st> tls;  // the client's certificate and key, and the trusted CAs; null without TLS
 };
 
@@ -52,7 +57,8 @@ class KafkaCredentials : public std::enable_shared_from_this<KafkaCredentials> {
   friend KafkaClientDeleter;
 
   static void on_tls_event(const ssl_st* connection, int event, int);
-  void set_password(rd_kafka_t* client) const;
+  static void on_background_event(rd_kafka_t* client, rd_kafka_event_t* event, void*);
+  void update(rd_kafka_t* client, const KafkaLogin& former);
 
   // librdkafka's threads take only `login_mutex_`, which is never held during a call of librdkafka.
   mutable std::mutex login_mutex_;

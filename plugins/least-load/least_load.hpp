@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <utility>
+#include <map>
+#include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "balancer.hpp"
@@ -41,15 +43,21 @@ class LeastLoad {
   }
 
   // A new type has no measured work yet. Placing by weight would put all its shards on whichever member has
-  // slightly less other work.
+  // slightly less other work. Ties go to the zone with the fewest shards.
   static void place_by_count(Draft& draft) {
     const std::size_t reason = draft.add_reason("it had no home, and this member had the fewest shards");
-    const auto shards_then_load = [](const Draft::Member& member) {
+    std::map<std::string_view, std::size_t> zones;
+    for (const Draft::Member& member : draft.members())
+      zones[member.in_view->zone()] += member.in_view->shards();
+    const auto shards_then_load = [&](const Draft::Member& member) {
       const std::size_t fixed = member.in_view->shards() - member.in_view->movable().size();
-      return std::pair(static_cast<double>(fixed + member.pieces.size() + 1) / member.lanes, member.load());
+      return std::tuple(static_cast<double>(fixed + member.pieces.size() + 1) / member.lanes,
+                        zones[member.in_view->zone()], member.load());
     };
     for (const Draft::Piece& piece : draft.homeless()) {
-      draft.move({piece, nullptr, &draft.member_with_least(shards_then_load), reason});
+      Draft::Member& home = draft.member_with_least(shards_then_load);
+      ++zones[home.in_view->zone()];
+      draft.move({piece, nullptr, &home, reason});
     }
   }
 

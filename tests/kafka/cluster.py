@@ -24,12 +24,13 @@ SETTINGS = {
 
 
 class Cluster:
-    def __init__(self):
-        first = Broker(SETTINGS, heap=SMALL_HEAP)
+    def __init__(self, settings_of=lambda node: {}):
+        first = Broker({**SETTINGS, **settings_of(1)}, heap=SMALL_HEAP)
         self.brokers = [first]
         for node in (2, 3):
             other = {
                 **SETTINGS,
+                **settings_of(node),
                 "controller.quorum.voters": f"1@127.0.0.1:{first.controller}",
                 "process.roles": "broker",
                 "node.id": node,

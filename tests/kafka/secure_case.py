@@ -21,20 +21,25 @@ from host_case import HostCase, records
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/guide/kafka-security.md"
 EXAMPLES = dict(re.findall(r"## ([^\n]*)\n```toml\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.S))
+TOKEN_EXAMPLE = EXAMPLES.pop("Tokens from a file or a command")
 PASSWORD, SECRET = "pa55-of-the-test", "s3cret-of-the-test"
 LISTENERS = {"TLS": "TLS", "Mutual TLS": "MUTUAL", "SCRAM": "SCRAM", "OIDC": "OIDC"}
 LOGIN = "org.apache.kafka.common.security"
 
 
-class TokenRequest(http.server.BaseHTTPRequestHandler):
-    """Issues the unsigned tokens that Kafka's default validator accepts."""
+def make_token(lifetime):
+    """An unsigned token, which Kafka's default validator accepts."""
+    claims = {"sub": "shoal", "iat": int(time.time()) - 1, "exp": int(time.time()) + lifetime}
+    parts = (base64.urlsafe_b64encode(json.dumps(one).encode()) for one in ({"alg": "none"}, claims))
+    return "".join(part.decode().rstrip("=") + "." for part in parts)
 
+
+class TokenRequest(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         self.rfile.read(int(self.headers["Content-Length"]))
-        claims = {"sub": "shoal", "iat": int(time.time()) - 1, "exp": int(time.time()) + self.server.lifetime}
-        parts = (base64.urlsafe_b64encode(json.dumps(one).encode()) for one in ({"alg": "none"}, claims))
-        body = {"access_token": "".join(part.decode().rstrip("=") + "." for part in parts)}
-        is_known = base64.b64decode(self.headers["Authorization"].split()[1]) == f"shoal:{SECRET}".encode()
+        body = {"access_token": make_token(self.server.lifetime)}
+        login = base64.b64decode(self.headers["Authorization"].split()[1]).decode()
+        is_known = login == f"shoal:{self.server.secret}"
         text = json.dumps(body if is_known else {"error": "invalid_client"}).encode()
         self.send_response(200 if is_known else 401)
         self.send_header("Content-Type", "application/json")
@@ -51,7 +56,7 @@ class TokenEndpoint(http.server.ThreadingHTTPServer):
 
     def __init__(self, port, store, lifetime):
         super().__init__(("127.0.0.1", port), TokenRequest)
-        self.lifetime = lifetime
+        self.lifetime, self.secret = lifetime, SECRET
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(store)
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
@@ -63,6 +68,8 @@ class TokenEndpoint(http.server.ThreadingHTTPServer):
 
 
 class SecureCase(HostCase):
+    SESSION_MS = 3_600_000
+
     @classmethod
     def setUpClass(cls):
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-secure-")))
@@ -86,7 +93,7 @@ class SecureCase(HostCase):
             "listener.name.oidc.sasl.enabled.mechanisms": "OAUTHBEARER",
             "listener.name.oidc.oauthbearer.sasl.jaas.config": f"{LOGIN}.oauthbearer.OAuthBearerLoginModule "
             'required unsecuredLoginStringClaim_sub="broker";',
-            "listener.name.oidc.oauthbearer.connections.max.reauth.ms": 3_600_000,
+            "listener.name.oidc.oauthbearer.connections.max.reauth.ms": cls.SESSION_MS,
             "ssl.keystore.type": "PEM",
             "ssl.keystore.location": cls.store,
             "ssl.truststore.type": "PEM",

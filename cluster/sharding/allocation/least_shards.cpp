@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
+#include <tuple>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
@@ -16,15 +18,17 @@ struct HostLoad {
   std::uint64_t lanes = 1;
   std::uint64_t other_shards = 0;
   std::uint64_t shards = 0;
-  std::vector<std::uint32_t> movable;
+  std::uint64_t* zone_shards = nullptr;  // of this type, shared by the hosts of a zone
+  std::vector<std::uint32_t> movable{};
   bool is_warm = false;  // for any shard
 };
 
-// Returns the host's shards per lane, first for this type and then for all types, after adding `more` shards.
-// The values are scaled for comparison with `other`.
+// Returns the host's shards of this type per lane, those of its zone, and its shards of all types per lane,
+// after adding `more` shards. The values are scaled for comparison with `other`.
 auto weight(const HostLoad& host, std::uint64_t more, const HostLoad& other) {
-  return std::pair{(host.shards + more) * other.lanes,
-                   (host.shards + host.other_shards + more) * other.lanes};
+  return std::tuple{(host.shards + more) * other.lanes,
+                    host.zone_shards == other.zone_shards ? 0 : *host.zone_shards + more,
+                    (host.shards + host.other_shards + more) * other.lanes};
 }
 
 std::uint32_t lightest(const std::vector<HostLoad>& hosts) {
@@ -48,6 +52,7 @@ std::uint32_t take_shard(const AllocationView& view, std::vector<HostLoad>& host
   const std::uint32_t shard = movable.back();
   movable.pop_back();
   --hosts[from].shards;
+  --*hosts[from].zone_shards;
   return shard;
 }
 
@@ -68,12 +73,15 @@ AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshol
   SHOAL_ASSERT(!view.members.empty() && threshold > 0);
   std::vector<HostLoad> hosts;
   hosts.reserve(view.members.size());
-  for (const auto& member : view.members) hosts.push_back({member.lanes, member.other_shards, 0, {}});
+  std::map<std::string_view, std::uint64_t> zones;
+  for (const auto& member : view.members)
+    hosts.push_back({member.lanes, member.other_shards, 0, &zones[member.zone]});
   AllocationAnswer answer;
   answer.homes.resize(view.shards.size(), no_member);
   const auto give = [&](std::uint32_t shard, std::uint32_t member) {
     answer.homes[shard] = member;
     ++hosts[member].shards;
+    ++*hosts[member].zone_shards;
     if (!view.shards[shard].is_fixed) hosts[member].movable.push_back(shard);
   };
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
@@ -87,11 +95,13 @@ AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshol
     const std::uint32_t to = lightest(hosts);
     const auto taking = weight(hosts[to], threshold, hosts[from]);
     const auto giving = weight(hosts[from], 0, hosts[to]);
-    if (threshold == 1 ? taking >= giving : taking.first >= giving.first) break;
+    if (threshold == 1 ? taking >= giving : std::get<0>(taking) >= std::get<0>(giving)) break;
     const std::uint32_t shard = take_shard(view, hosts, from, to);
     give(shard, to);
-    answer.reasons[shard] = fmt::format("{} had more shards{} per lane", view.members[from].name,
-                                        taking.first < giving.first ? "" : " of all types");
+    const char* const excess = std::get<0>(taking) < std::get<0>(giving)   ? "per lane"
+                               : std::get<1>(taking) < std::get<1>(giving) ? "in its zone"
+                                                                           : "of all types per lane";
+    answer.reasons[shard] = fmt::format("{} had more shards {}", view.members[from].name, excess);
   }
   return answer;
 }

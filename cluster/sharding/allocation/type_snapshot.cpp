@@ -208,6 +208,7 @@ AllocationView TypeSnapshot::view() const {
   AllocationView view{type_.spec.name, {}, {}, type_.spec.partitioner};
   for (const Candidates::Member& member : members) {
     view.members.push_back({candidates_.name_of(member.uid), member.lanes, member.profile->roles});
+    view.members.back().zone = member.profile->zone();
   }
   std::vector<std::uint64_t> counts(members.size());
   view.shards.reserve(shards_.size());

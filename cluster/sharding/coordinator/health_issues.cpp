@@ -62,6 +62,26 @@ StallText text_of(Stall stall) {
   }
 }
 
+// Requires: the shard has an owner and at least `standbys` standbys.
+void add_issue_of_zones(const MemberList& member_list, const Home& home, std::size_t standbys,
+                        std::uint32_t shard, ShardsByCause& found) {
+  std::vector<Uid> copies(home.standbys.end() - static_cast<std::ptrdiff_t>(standbys), home.standbys.end());
+  copies.push_back(home.owner.member);
+  std::set<std::string_view> zones;
+  for (const Uid member : copies) {
+    const std::string_view zone = member_list.zone_of(member);
+    zones.insert(zone);
+    if (!zone.empty() || !member_list.is_living(member)) continue;
+    const std::string name = member_list.name_of(member);
+    found[{IssueKind::too_few_zones, name + " has no zone", "set node.zone on " + name}].push_back(shard);
+    return;
+  }
+  if (zones.size() == copies.size()) return;
+  const std::string cause = fmt::format("{} copies are in {} {}", copies.size(), zones.size(),
+                                        zones.size() == 1 ? "zone" : "zones");
+  found[{IssueKind::too_few_zones, cause, ""}].push_back(shard);
+}
+
 }  // namespace
 
 std::string reopen_text(const HomeTable::Type& type) {
@@ -165,6 +185,8 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
 void add_issues_of_standbys(const HomeTable& table, const MemberList& member_list,
                             const std::vector<Offer>& offers, std::vector<HealthIssue>& issues) {
   const auto is_reachable = [&](Uid member) { return member_list.presence(member) == Presence::reachable; };
+  const bool has_zones = std::ranges::any_of(
+      member_list.active(), [&](Uid member) { return !member_list.zone_of(member).empty(); });
   for (const Offer& offer : offers) {
     const HomeTable::Type* type = table.find(offer.number);
     if (offer.standbys == 0 || type == nullptr || type->barrier.exists()) continue;
@@ -172,7 +194,11 @@ void add_issues_of_standbys(const HomeTable& table, const MemberList& member_lis
     for (std::uint32_t shard = 0; shard < type->homes.size(); ++shard) {
       const Home& home = type->homes[shard];
       const auto count = std::ranges::count_if(home.standbys, is_reachable);
-      if (!home.owner.exists() || count >= offer.standbys) continue;
+      if (!home.owner.exists()) continue;
+      if (count >= offer.standbys) {
+        if (has_zones) add_issue_of_zones(member_list, home, offer.standbys, shard, found);
+        continue;
+      }
       const std::string cause = fmt::format("{} of {} standbys are available", count, offer.standbys);
       found[{IssueKind::too_few_standbys, cause, ""}].push_back(shard);
     }

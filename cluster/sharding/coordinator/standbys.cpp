@@ -21,7 +21,11 @@ bool Standbys::begin_type(const TypeSnapshot& snapshot, const Target& target) {
   const std::vector<Home>& homes = snapshot.type().homes;
   if (wanted_ == 0 && std::ranges::all_of(homes, [](const Home& home) { return home.standbys.empty(); }))
     return false;
-  const std::size_t members = snapshot.candidates().members().size();
+  const std::vector<Candidates::Member>& candidates = snapshot.candidates().members();
+  spans_zones_ = std::ranges::any_of(candidates, [&](const Candidates::Member& member) {
+    return member.profile->zone() != candidates.front().profile->zone();
+  });
+  const std::size_t members = candidates.size();
   shared_.assign(members * members, 0);
   totals_.assign(members, 0);
   const bool is_at_rest = target.is_fresh && !target.homes.empty() && now_ms_ >= known_.quiet_at_ms &&
@@ -102,16 +106,31 @@ bool Standbys::is_caught_up(ShardKey key, Uid member) const {
   return reader != nullptr && reader->state == ReaderState::caught_up;
 }
 
+// Returns how many of the shard's home and standbys, apart from `replaced`, are in the member's zone.
+int Standbys::zone_peers(const Home& home, Uid member, Uid replaced) const {
+  if (!spans_zones_) return 0;
+  const std::string_view zone = known_.member_list.zone_of(member);
+  const auto is_peer = [&](Uid other) {
+    return other != replaced && known_.member_list.zone_of(other) == zone;
+  };
+  return static_cast<int>(std::ranges::count_if(home.standbys, is_peer)) +
+         (is_peer(home.owner.member) ? 1 : 0);
+}
+
 // Returns 0 if no other member is eligible. The former owner is preferred, because it has the shard's state.
-Uid Standbys::best_addition(ShardKey key, const Home& home) const {
+Uid Standbys::best_addition(ShardKey key, const Home& home, Uid replaced) const {
   const std::span<const Uid> of_anchor = standbys_of_anchor(key);
   const std::vector<Candidates::Member>& members = snapshot_->candidates().members();
   Uid best;
-  std::optional<std::tuple<bool, bool, bool, int, int>> best_rank;
+  std::optional<std::tuple<bool, int, bool, bool, int, int>> best_rank;
   for (std::size_t index = 0; index < members.size(); ++index) {
     const Uid member = members[index].uid;
-    const std::tuple rank{!is_available(member), std::ranges::count(of_anchor, member) == 0,
-                          member != home.former.member, shared(home, member), totals_[index]};
+    const std::tuple rank{!is_available(member),
+                          zone_peers(home, member, replaced),
+                          std::ranges::count(of_anchor, member) == 0,
+                          member != home.former.member,
+                          shared(home, member),
+                          totals_[index]};
     if ((best_rank && rank >= *best_rank) || member == home.owner.member ||
         std::ranges::count(home.standbys, member) > 0 || !is_eligible(home, member))
       continue;
@@ -137,25 +156,27 @@ void Standbys::remove_unusable(ShardKey key, Home& home) {
     }
   }
   if (overdue == Uid{}) return;
-  const Uid replacement = home.standbys.size() > wanted_ ? Uid{} : best_addition(key, home);
+  const Uid replacement = home.standbys.size() > wanted_ ? Uid{} : best_addition(key, home, overdue);
   if (home.standbys.size() <= wanted_ && !is_available(replacement)) return;
   if (is_eligible(home, overdue)) known_.backoffs.failed(overdue, now_ms_);
   std::erase(home.standbys, overdue);
   if (replacement != Uid{}) home.standbys.push_back(replacement);
 }
 
-// Each replacement makes the spread strictly more even, or closer to that of the anchor type, so they end.
+// Each replacement makes the spread over zones, or else over hosts, strictly more even, or closer to that of
+// the anchor type, so they end.
 void Standbys::even_out(ShardKey key, Home& home) {
   if (home.former.exists() || home.warm_up.exists()) return;
   const std::span<const Uid> of_anchor = standbys_of_anchor(key);
-  const auto rank = [&](Uid member) {
-    if (of_anchor.empty()) return shared(home, member);
-    return std::ranges::count(of_anchor, member) > 0 ? 0 : 1;
+  const auto rank = [&](Uid member, Uid replaced) {
+    const int strays = std::ranges::count(of_anchor, member) > 0 ? 0 : 1;
+    return std::pair(zone_peers(home, member, replaced), of_anchor.empty() ? shared(home, member) : strays);
   };
-  const auto worst = std::ranges::max_element(home.standbys, {}, rank);
-  if (rank(*worst) == 0) return;
-  const Uid member = best_addition(key, home);
-  if (!is_available(member) || rank(member) >= rank(*worst)) return;
+  const auto own_rank = [&](Uid member) { return rank(member, member); };
+  const auto worst = std::ranges::max_element(home.standbys, {}, own_rank);
+  if (own_rank(*worst) == std::pair(0, 0)) return;
+  const Uid member = best_addition(key, home, *worst);
+  if (!is_available(member) || rank(member, *worst) >= own_rank(*worst)) return;
   std::rotate(home.standbys.begin(), worst, worst + 1);
   home.standbys.push_back(member);
   --free_replacements_;

@@ -1,7 +1,8 @@
 #pragma once
-// Standbys chooses the hosts that permanently read ahead in each shard's log. The standbys of one host's
-// shards are spread evenly over the other hosts, so that its shards spread too if it dies. A co-located type
-// gets the standbys of its anchor type instead.
+// Standbys chooses the hosts that permanently read ahead in each shard's log. A shard's home and standbys are
+// in as many zones as possible; the hosts without a zone count as one zone. Within that limit, the standbys
+// of one host's shards are spread evenly over the other hosts, so that its shards spread too if it dies. A
+// co-located type gets the standbys of its anchor type instead.
 //
 // A new standby has to read the whole log, so a standby is replaced only for one of these reasons:
 //   - Its host has become the home, is leaving or gone, or no longer has the type.
@@ -51,7 +52,8 @@ class Standbys {
   bool has_ended(ShardKey key, Uid member) const;
   bool is_eligible(const Home& home, Uid member) const;
   bool is_caught_up(ShardKey key, Uid member) const;
-  Uid best_addition(ShardKey key, const Home& home) const;
+  int zone_peers(const Home& home, Uid member, Uid replaced) const;
+  Uid best_addition(ShardKey key, const Home& home, Uid replaced = {}) const;
   bool is_available(Uid member) const { return member != Uid{} && !known_.backoffs.has(member, now_ms_); }
   void remove_unusable(ShardKey key, Home& home);
   void even_out(ShardKey key, Home& home);
@@ -67,6 +69,7 @@ class Standbys {
   const TypeSnapshot* snapshot_ = nullptr;
   const Target* target_ = nullptr;
   std::size_t wanted_ = 0;
+  bool spans_zones_ = false;  // the candidates are in more than one zone
   std::int64_t free_replacements_ = 0;
   // The number of shards for which a candidate is a standby: by home and candidate, and by candidate.
   std::vector<int> shared_;

@@ -36,14 +36,15 @@ struct HealthIssue {
     type_reopening,    // the shards of a type are closed until it runs a new definition
     too_few_standbys,  // shards have fewer standbys than their type asks for
     standby_behind,    // standbys on this host are blocked, or do not catch up
+    too_few_zones,     // a shard's home and standbys are not all in different zones
   };
   // The public names of the kinds, in the order of Kind. These names never change.
-  static constexpr std::array<std::string_view, 22> codes{
+  static constexpr std::array<std::string_view, 23> codes{
       "not_joined",       "join_pending",        "minority",           "no_coordinator", "no_table",
       "journal_broken",   "type_rejected",       "type_mismatch",      "no_home",        "home_unreachable",
       "handover_overdue", "deployment_outdated", "definition_differs", "shards_stalled", "host_stalled",
       "link_broken",      "sidelined",           "clock_skew",         "lease_expired",  "type_reopening",
-      "too_few_standbys", "standby_behind"};
+      "too_few_standbys", "standby_behind",      "too_few_zones"};
 
   std::string_view code() const { return codes.at(static_cast<std::size_t>(kind)); }
   bool is_warning() const { return kind >= Kind::type_reopening; }

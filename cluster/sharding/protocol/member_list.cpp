@@ -158,6 +158,11 @@ bool MemberList::left_during_join(Uid member) const {
   return entry != nullptr && entry->left_during_join;
 }
 
+std::string_view MemberList::zone_of(Uid member) const {
+  const Entry* entry = find(member);
+  return entry == nullptr ? std::string_view() : entry->profile->zone();
+}
+
 std::string MemberList::name_of(Uid member) const {
   const Entry* entry = find(member);
   return entry == nullptr ? "a former member" : entry->profile->name.substr(0, name_bytes_max);

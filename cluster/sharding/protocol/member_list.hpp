@@ -112,6 +112,7 @@ class MemberList {
   // Whether this host's side of a partition has the majority, or holds the coordinator's log without one.
   bool would_survive() const { return has_majority_ || prevails_; }
   std::string name_of(Uid member) const;
+  std::string_view zone_of(Uid member) const;  // empty if the member has none, or is unknown
 
  private:
   void take_members(const MembersView& view, std::int64_t now_ms);

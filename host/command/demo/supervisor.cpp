@@ -30,7 +30,7 @@ Supervisor::Supervisor() {
 
 Result<void> Supervisor::start(const std::string& name, std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), "shoal");
-  auto started = strategies::ChildProcess::start("/proc/self/exe", std::move(arguments));
+  auto started = process::ChildProcess::start("/proc/self/exe", std::move(arguments));
   if (!started) return error(ErrorCode::failed, "cannot start {}: {}", name, started.error().message);
   children_.emplace(name, Child{std::move(started).value()});
   return success();

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "host/strategies/child_process.hpp"
+#include "host/process/child_process.hpp"
 #include "shoal/base/descriptor.hpp"
 
 namespace shoal::command::demo {
@@ -44,7 +44,7 @@ class Supervisor {
   struct Child {
     void read_output();
 
-    std::unique_ptr<strategies::ChildProcess> process;
+    std::unique_ptr<process::ChildProcess> process;
     std::string output{};  // only the end is retained, so that an endless demo uses bounded memory
     bool is_writing = true;
   };

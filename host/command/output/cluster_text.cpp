@@ -54,9 +54,13 @@ std::string decision_text(const management::DowningDecision& decision) {
 std::string members_text(const management::ClusterOverview& overview) {
   Rows rows{{"ADDRESS", "NAME", "STATUS", "RELEASE", "ROLES", "CPU%", "LANES%", "MEMORY", "SHARDS", "LAG",
              "NOTES"}};
+  const bool has_zones =
+      std::ranges::any_of(overview.members, [](const ClusterMember& member) { return !member.zone.empty(); });
+  if (has_zones) rows.back().insert(rows.back().begin() + 2, "ZONE");
   for (const ClusterMember& member : overview.members) {
     rows.push_back({cell(member.address), cell(member.name), cell(member.status), cell(member.release),
                     cell(member.roles)});
+    if (has_zones) rows.back().insert(rows.back().begin() + 2, cell(member.zone));
     for (std::string& value : load_cells(member.load)) rows.back().push_back(std::move(value));
     rows.back().push_back(member_notes(overview, member));
   }

@@ -50,7 +50,8 @@ function hostRow(host, open) {
   const isLost = ["Unreachable", "Down"].includes(host.status);
   const status = host.status !== "Up" ? host.status : hasReplied ? null : "No reply";
   return html`<li class="host">
-    <p class="name"><a href=${whyLink(host.name)}>${host.name}</a></p>
+    <p class="name"><a href=${whyLink(host.name)}>${host.name}</a>
+      ${host.zone && html`<span class="detail">${host.zone}</span>`}</p>
     <div class="cells" role="img" aria-label=${summary(host.cells)} @click=${() => open(host)}
       @pointerover=${(event) => point(event, host.name)} @pointerleave=${leave}>
       ${[...host.cells].map(cell)}

@@ -16,9 +16,9 @@
 #include "host/features/rehearsal/comparison.hpp"
 #include "host/loading/module_trial.hpp"
 #include "host/loading/sink_writers.hpp"
+#include "host/process/child_process.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/exit_code.hpp"
-#include "host/strategies/child_process.hpp"
 
 namespace shoal::rehearsal {
 
@@ -54,7 +54,7 @@ bool send_some(int descriptor, std::string_view& bytes) {
 void send_line(std::string line) {
   line += '\n';
   for (std::string_view rest = line; !rest.empty();) {
-    if (!send_some(strategies::channel_in_child, rest)) std::_Exit(process::exit_failed);
+    if (!send_some(process::channel_in_child, rest)) std::_Exit(process::exit_failed);
   }
 }
 
@@ -62,7 +62,7 @@ void send_report(const Rehearsal& report) { send_line(management::write_json(man
 
 Sample receive_sample() {
   std::string bytes;
-  for (bool has_more = true; has_more;) has_more = read_some(strategies::channel_in_child, bytes);
+  for (bool has_more = true; has_more;) has_more = read_some(process::channel_in_child, bytes);
   return decode_sample(bytes);
 }
 
@@ -200,7 +200,7 @@ struct ChildWatch {
     return output.empty() ? "" : " (last output: " + output + ")";
   }
 
-  const strategies::ChildProcess& child;
+  const process::ChildProcess& child;
   const ChildLimits& limits;
   const Progress& progress;
   const std::int64_t load_timeout_ms;
@@ -215,7 +215,7 @@ struct ChildWatch {
 // The new version may be the fix for a crash, so another child continues after a crash of the running one.
 Result<void> rehearse_in_child(Sample sample, const ChildLimits& limits, const Progress& progress) {
   for (int started = 0; started < children_max; ++started) {
-    const auto child = strategies::ChildProcess::start("/proc/self/exe", {"shoal", std::string(child_word)});
+    const auto child = process::ChildProcess::start("/proc/self/exe", {"shoal", std::string(child_word)});
     if (!child)
       return error(ErrorCode::unavailable, "cannot start a child process: {}", child.error().message);
     // The child loads two versions, and should be the first to notice that one does not become ready.

@@ -7,7 +7,7 @@
 //     "type": "aircraft",
 //     "partitioner": "crc32",
 //     "members": [
-//       {"number": 0, "name": "host-1", "lanes": 4, "roles": ["big"], "other_shards": 12}
+//       {"number": 0, "name": "host-1", "lanes": 4, "zone": "a", "roles": ["big"], "other_shards": 12}
 //     ],
 //     "shards": [
 //       {"number": 0, "home": 0, "fixed": true, "work_us": 1200, "memory_bytes": 4096, "log_bytes": 512},
@@ -71,6 +71,7 @@ inline void put_home(Buffer& out, std::string_view before, std::uint32_t home) {
 inline void put_fields(Buffer& out, const AllocationView::Member& member) {
   put(out, R"(, "name": )", member.name);
   put(out, R"(, "lanes": )", member.lanes);
+  if (!member.zone.empty()) put(out, R"(, "zone": )", member.zone);
   for (std::size_t role = 0; role < member.roles.size(); ++role) {
     put(out, role == 0 ? R"(, "roles": [)" : ", ", member.roles[role]);
   }
@@ -125,6 +126,8 @@ inline void read_field(JsonCursor& in, std::string_view key, AllocationView::Mem
   if (key == "lanes") return in.natural(member.lanes);
   if (key == "name") {
     member.name = in.string();
+  } else if (key == "zone") {
+    member.zone = in.string();
   } else if (key == "roles") {
     member.roles.clear();
     in.array(allocation_roles_max, [&](std::size_t) { member.roles.push_back(in.string()); });

@@ -28,6 +28,7 @@ struct AllocationView {
     std::uint64_t other_work_us = 0;
     std::uint64_t other_memory_bytes = 0;
     std::uint64_t memory_bytes_max = 0;
+    std::string zone{};
     friend bool operator==(const Member&, const Member&) = default;
   };
   struct Shard {

@@ -142,7 +142,8 @@ class ConfiguredStrategy {
         for (const std::string& role : member.roles) its_roles.push_back(detail::to_abi(role));
         rows.push_back({sizeof(shoal_member), member.lanes, detail::to_abi(member.name), its_roles.data(),
                         static_cast<std::uint32_t>(its_roles.size()), member.other_shards,
-                        member.other_work_us, member.other_memory_bytes, member.memory_bytes_max});
+                        member.other_work_us, member.other_memory_bytes, member.memory_bytes_max,
+                        detail::to_abi(member.zone)});
       }
     }
 

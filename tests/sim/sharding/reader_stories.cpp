@@ -2,6 +2,7 @@
 // the coordinator is among them in some runs.
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,58 @@ Outcome a_dead_hosts_shards_go_to_their_standbys(std::uint64_t seed, ShardingBug
   it.hosts.expect(it.world.run_until(20'000, [&] { return it.owned_by(dead) == 0; }), "its shards move");
   for (std::size_t node = 0; node < 4; ++node)
     it.hosts.expect(it.owned_by(node) <= 6, "they spread over the other hosts");
+  return it.end_warm();
+}
+
+// Hosts 0 and 1 are in the first zone, 2 and 3 in the second, and so on.
+Setup in_zones(Setup setup, std::size_t zoned) {
+  for (std::size_t node = 0; node < zoned; ++node)
+    setup.world.roles[node] = {"_zone_" + std::to_string(node / 2)};
+  return setup;
+}
+
+void expect_zones(ReadingCluster& it, std::size_t wanted, const std::string& when) {
+  const auto is_spread = [&](const Home& home) {
+    std::set<std::size_t> zones;
+    for (std::size_t node = 0; node < it.world.nodes(); ++node) {
+      if (!it.world.is_running(node)) continue;
+      if (home.owner.member == it.hosts.uid(node) || home.has_standby(it.hosts.uid(node)))
+        zones.insert(node / 2);
+    }
+    return zones.size() == wanted && home.standbys.size() == it.hosts.setup().standbys;
+  };
+  it.hosts.expect(it.world.run_until(180'000, [&] { return std::ranges::all_of(it.homes(), is_spread); }),
+                  "each shard's copies are spread over the zones " + when);
+}
+
+Outcome a_zone_is_lost(std::uint64_t seed, ShardingBug bug) {
+  const auto standbys = static_cast<std::uint8_t>(1 + seed / 3 % 2);
+  const auto too_few_zones = sharding::HealthIssue::Kind::too_few_zones;
+  ReadingCluster it(in_zones(ReadingCluster::setup(6, standbys, seed, bug), 6), 6);
+  expect_zones(it, standbys + 1U, "at first");
+  it.world.run_for(10'000);
+  it.hosts.expect(!it.warns(0, too_few_zones), "there is no warning");
+  const std::size_t lost = seed % 3 * 2;
+  it.hosts.crash(lost);
+  it.hosts.crash(lost + 1);
+  it.hosts.expect(it.world.run_until(20'000, [&] { return it.owned_by(lost) + it.owned_by(lost + 1) == 0; }),
+                  "its shards move");
+  expect_zones(it, 2, "after the loss");
+  it.world.run_for(1'000);
+  it.hosts.expect(it.warns((lost + 2) % 6, too_few_zones) == (standbys == 2),
+                  "three copies need three zones");
+  it.world.start(lost);
+  it.world.start(lost + 1);
+  it.world.run_for(20'000);
+  it.cluster.expect_planned(90'000, "after its return");
+  expect_zones(it, standbys + 1U, "after its return");
+  return it.end_warm();
+}
+
+Outcome a_host_has_no_zone(std::uint64_t seed, ShardingBug bug) {
+  ReadingCluster it(in_zones(ReadingCluster::setup(3, 1, seed, bug), 2), 3);
+  expect_zones(it, 2, "at first");
+  it.hosts.expect(it.warns(0, sharding::HealthIssue::Kind::too_few_zones), "there is a warning");
   return it.end_warm();
 }
 
@@ -235,6 +288,8 @@ Outcome colocated_shards_stay_together(std::uint64_t seed, ShardingBug bug) {
 const std::vector<ShardingScenario>& reader_stories() {
   static const std::vector<ShardingScenario> all = {
       {"a_dead_hosts_shards_go_to_their_standbys", a_dead_hosts_shards_go_to_their_standbys},
+      {"a_zone_is_lost", a_zone_is_lost},
+      {"a_host_has_no_zone", a_host_has_no_zone},
       {"hosts_join_and_leave_without_a_cold_start", hosts_join_and_leave_without_a_cold_start},
       {"standbys_survive_a_new_coordinator", standbys_survive_a_new_coordinator},
       {"more_standbys_than_hosts", more_standbys_than_hosts},

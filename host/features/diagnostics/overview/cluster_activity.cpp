@@ -86,8 +86,9 @@ HostIndexes add_hosts(Overview& overview, const ClusterLayout& layout, const Mem
   for (const MemberReply& reply : replies) host_of(reply.member.uid, reply.member.name);
   if (!layout.view) return indexes;
   for (const ClusterMember& member : layout.view->members) {
-    host_of(member.uid, member.name.empty() ? member.address : member.name).status =
-        member.is_reachable || member.status == "Down" ? member.status : "Unreachable";
+    HostActivity& host = host_of(member.uid, member.name.empty() ? member.address : member.name);
+    host.status = member.is_reachable || member.status == "Down" ? member.status : "Unreachable";
+    host.zone = member.zone;
   }
   return indexes;
 }

@@ -100,6 +100,7 @@ inline AllocationView random_view(std::uint64_t seed, ViewBounds bounds = {}) {
     member.lanes = 1 + dice.below(lanes_max);
     member.roles.push_back("zone-" + std::to_string(dice.below(3)));
     if (dice.chance(30)) member.roles.clear();
+    if (!member.roles.empty()) member.zone = member.roles.front();
     member.other_shards = dice.below(other_shards_max + 1);
     if (member.other_shards > 0) member.other_work_us = dice.below(other_work_us_max + 1);
     member.other_memory_bytes = std::uint64_t{member.other_shards} << 20;

@@ -3,6 +3,7 @@ find_package(ZLIB REQUIRED)
 shoal_test(unit_host_kafka LABEL unit
   SOURCES
     client_config_test.cpp
+    token_source_test.cpp
     json_key_test.cpp
     key_format_test.cpp
     partitioner_choice_test.cpp

@@ -177,8 +177,8 @@ TEST_F(StrategyProcessTest, ItsEnvironmentHasOnlyTheLibraryPath) {
 TEST_F(StrategyProcessTest, ItStartsFromADeletedProgramAndEndsWithAHostThatIsKilled) {
   std::filesystem::copy_file(test_process.program, directory_ / "host");
   const auto host =
-      ChildProcess::start(directory_ / "host", {"host", strategy_of("unruly", "", directory_).copy, "file",
-                                                text_setting("", directory_ / "ids").value});
+      process::ChildProcess::start(directory_ / "host", {"host", strategy_of("unruly", "", directory_).copy,
+                                                         "file", text_setting("", directory_ / "ids").value});
   ASSERT_TRUE(host.has_value()) << host.error().message;
   const ProcessIds ids(directory_ / "ids");
   ASSERT_TRUE(ids.are_known);

@@ -109,6 +109,13 @@ TEST_F(LeastLoad, KeepsTheLawsWithTheLargestNumbers) {
   EXPECT_EQ(shard_counts(planned(view))[0], 0);
 }
 
+TEST_F(LeastLoad, SpreadsANewTypeOverTheZones) {
+  AllocationView view = cluster({1, 1, 1, 1});
+  for (std::size_t index = 0; index < 4; ++index) view.members[index].zone = index < 2 ? "a" : "b";
+  view.shards.resize(2);
+  EXPECT_THAT(kit_.plan(view).homes, testing::UnorderedElementsAre(0, 2));
+}
+
 TEST_F(LeastLoad, BeginsAt25PercentAboveTheMean) {
   EXPECT_EQ(moves(cluster({1, 1, 1}, {{0, 5'000, 124}, {1, 5'000, 88}, {2, 5'000, 88}})), 0);
   const AllocationView view = cluster({1, 1, 1}, {{0, 5'000, 126}, {1, 5'000, 87}, {2, 5'000, 87}});

@@ -36,6 +36,16 @@ TEST(LeastShardsTest, BetweenEqualMembersTheOneWithFewerOtherShardsWins) {
   EXPECT_EQ(least_shards(view).reasons.at(0), "host had more shards of all types per lane");
 }
 
+TEST(LeastShardsTest, FewShardsSpreadOverTheZones) {
+  AllocationView view{"car", {}, std::vector<AllocationView::Shard>(3)};
+  for (const char* zone : {"a", "a", "a", "b", "c"})
+    view.members.push_back({.name = "host", .other_shards = *zone == 'a' ? 0U : 9U, .zone = zone});
+  EXPECT_THAT(least_shards(view).homes, ElementsAre(0, 3, 4));
+  view.shards = {{0}, {1}, {2}};
+  EXPECT_THAT(counts_of(view, least_shards(view)), ElementsAre(0, 0, 1, 1, 1));
+  EXPECT_EQ(least_shards(view).reasons.at(0), "host had more shards in its zone");
+}
+
 TEST(LeastShardsTest, AWarmMemberGetsTheShardsThatItHas) {
   const AllocationView view{
       "car", {host_with(1, 0), host_with(1, 0)}, {{.home = 0, .warm = {1}}, {.home = 0}}};

@@ -18,7 +18,7 @@
 #include "shoal/base/descriptor.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::strategies {
+namespace shoal::process {
 
 inline constexpr int channel_in_child = 3;
 
@@ -61,4 +61,4 @@ class ChildProcess {
   Descriptor lifeline_;  // one end of a pipe; the kernel kills the group when this end is closed
 };
 
-}  // namespace shoal::strategies
+}  // namespace shoal::process

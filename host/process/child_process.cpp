@@ -1,4 +1,4 @@
-#include "host/strategies/child_process.hpp"
+#include "host/process/child_process.hpp"
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -17,7 +17,7 @@
 
 #include "host/process/clock.hpp"
 
-namespace shoal::strategies {
+namespace shoal::process {
 
 namespace {
 
@@ -173,8 +173,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
 ChildProcess::~ChildProcess() {
   if (id_ == 0) return;
   ::kill(-id_, SIGKILL);
-  const std::int64_t deadline_ms = process::steady_ms() + end_timeout_ms;
-  while (process::steady_ms() < deadline_ms) {
+  const std::int64_t deadline_ms = steady_ms() + end_timeout_ms;
+  while (steady_ms() < deadline_ms) {
     const pid_t ended = ::waitpid(-id_, nullptr, WNOHANG);
     if (ended < 0) return;
     if (ended == 0) ::poll(nullptr, 0, 1);
@@ -208,4 +208,4 @@ std::uint64_t ChildProcess::memory_bytes() const {
   return kib * 1024;
 }
 
-}  // namespace shoal::strategies
+}  // namespace shoal::process
