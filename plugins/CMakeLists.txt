@@ -6,6 +6,8 @@ add_subdirectory(connected-car)
 target_link_libraries(connected-car PRIVATE shoal_options)
 add_subdirectory(delays)
 target_link_libraries(delays PRIVATE shoal_options)
+add_subdirectory(distributed-data)
+target_link_libraries(distributed-data PRIVATE shoal_options)
 add_subdirectory(http)
 target_link_libraries(http PRIVATE shoal_options)
 add_subdirectory(least-load)
@@ -14,6 +16,8 @@ add_subdirectory(nexmark)
 target_link_libraries(nexmark PRIVATE shoal_options)
 add_subdirectory(order-lookup)
 target_link_libraries(order-lookup PRIVATE shoal_options)
+add_subdirectory(rate-limit)
+target_link_libraries(rate-limit PRIVATE shoal_options)
 add_subdirectory(shopping-cart)
 target_link_libraries(shopping-cart PRIVATE shoal_options)
 add_subdirectory(stream-patterns)
@@ -55,6 +59,6 @@ file(CONFIGURE OUTPUT aircraft-1.1.cpp CONTENT "${source}" @ONLY)
 shoal_add_module(aircraft-1.1 SOURCES ${CMAKE_CURRENT_BINARY_DIR}/aircraft-1.1.cpp LINKS shoal::json)
 target_link_libraries(aircraft-1.1 PRIVATE shoal_options)
 
-install(TARGETS aircraft aircraft-1.1 airport connected-car delays http least-load order-lookup shopping-cart
-                stream-patterns topic word-count
+install(TARGETS aircraft aircraft-1.1 airport connected-car delays distributed-data http least-load
+                order-lookup rate-limit shopping-cart stream-patterns topic word-count
         DESTINATION lib/shoal/modules COMPONENT modules)

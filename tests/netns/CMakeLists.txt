@@ -37,7 +37,14 @@ foreach(group Names Splits)
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
 endforeach()
 
-shoal_full_tier(netns_split_year netns_stalls_Kafka)
+add_test(NAME netns_distributed_data
+         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_distributed_data.py)
+set_tests_properties(netns_distributed_data PROPERTIES
+  LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;\
+SHOAL_DISTRIBUTED_DATA_MODULE=$<TARGET_FILE:distributed-data>")
+
+shoal_full_tier(netns_distributed_data netns_split_year netns_stalls_Kafka)
 
 if(SHOAL_TEST_TIME GREATER 1)  # the long run, which installs Prometheus
   foreach(subject pods dashboard)

@@ -40,6 +40,15 @@ set_tests_properties(process_topics PROPERTIES
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TOPIC_MODULE=$<TARGET_FILE:topic>;\
 SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>")
 
+shoal_test_module(watcher SOURCE watcher_module.cpp JSON)
+add_test(NAME process_distributed_data
+         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_distributed_data.py)
+set_tests_properties(process_distributed_data PROPERTIES
+  LABELS process TIMEOUT ${timeout}
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_RATE_LIMIT_MODULE=$<TARGET_FILE:rate-limit>;\
+SHOAL_DISTRIBUTED_DATA_MODULE=$<TARGET_FILE:distributed-data>;\
+SHOAL_WATCHER_MODULE=$<TARGET_FILE:test_module_watcher>")
+
 add_test(NAME process_workers COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_workers.py)
 set_tests_properties(process_workers PROPERTIES
   LABELS process TIMEOUT ${timeout}

@@ -1,5 +1,6 @@
 add_subdirectory(aircraft)
 add_subdirectory(connected-car)
+add_subdirectory(distributed-data)
 add_subdirectory(http)
 add_subdirectory(least-load)
 add_subdirectory(nexmark)

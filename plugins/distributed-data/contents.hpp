@@ -1,0 +1,123 @@
+#pragma once
+// The contents of a key, and the deltas that change them. A set, a register and a map are all maps from names
+// to versions: a set has no values, and a register has only the empty name.
+//
+// A write replaces the versions that its host has seen, and concurrent versions are kept side by side. So
+// concurrent deltas commute, and the clock only chooses among concurrent versions. A host sees another's
+// version only after it has been merged, so a removal never overtakes its addition, and needs no tombstone.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "shoal/distributed_data.hpp"
+
+namespace shoal::distributed_data {
+
+using WriterId = std::uint64_t;  // random, for each incarnation of a host's worker
+
+constexpr Kind kind_of(Operation operation) {
+  if (operation == Operation::increment) return Kind::counter;
+  if (operation == Operation::assign) return Kind::register_;
+  return operation == Operation::add || operation == Operation::remove ? Kind::set : Kind::map;
+}
+
+// Wraps around, because a sum that saturates would depend on the order of its terms.
+constexpr std::int64_t wrapping_sum(std::int64_t first, std::int64_t second) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(first) + static_cast<std::uint64_t>(second));
+}
+
+struct Version {
+  std::uint64_t sequence = 0;  // of the writer's update
+  std::int64_t time_us = 0;
+  Any value{};
+  SHOAL_FIELDS(Version, sequence, time_us, value)
+};
+
+struct Edit {
+  std::map<WriterId, std::uint64_t> seen{};  // the sequence numbers of the versions that it replaces
+  std::optional<Version> version{};          // none for a removal
+  SHOAL_FIELDS(Edit, seen, version)
+};
+
+// Consecutive updates of one key by one writer.
+struct Delta {
+  WriterId writer = 0;
+  std::uint64_t sequence = 0;  // of the last update
+  Kind kind = Kind::none;
+  std::int64_t amount = 0;
+  std::map<std::string, Edit> edits{};
+  SHOAL_FIELDS(Delta, writer, sequence, kind, amount, edits)
+
+  bool empty() const { return amount == 0 && edits.empty(); }
+};
+
+struct Contents {
+  using Versions = std::map<WriterId, Version>;  // never empty
+
+  Kind kind = Kind::none;
+  std::int64_t count = 0;
+  std::map<std::string, Versions> entries{};
+  SHOAL_FIELDS(Contents, kind, count, entries)
+
+  // For an operator's edits.
+  void validate() const {
+    for (const auto& [name, versions] : entries) {
+      if (versions.empty()) throw std::invalid_argument("contents.entries has a name without a version");
+    }
+  }
+
+  bool accepts(Kind other) const { return kind == Kind::none || kind == other; }
+
+  // Ignores a delta of another kind.
+  // Requires: the delta has not been merged yet, and the versions that it has seen have been.
+  void merge(const Delta& delta) {
+    if (delta.empty() || !accepts(delta.kind)) return;
+    kind = delta.kind;
+    count = wrapping_sum(count, delta.amount);
+    for (const auto& [name, edit] : delta.edits) {
+      Versions& versions = entries[name];
+      for (const auto& [writer, sequence] : edit.seen) {
+        const auto found = versions.find(writer);
+        if (found != versions.end() && found->second.sequence <= sequence) versions.erase(found);
+      }
+      if (edit.version) versions[delta.writer] = *edit.version;
+      if (versions.empty()) entries.erase(name);
+    }
+  }
+
+  // Returns why the delta must not be merged, if so. A delta that frees space is never too large.
+  std::optional<std::string> refusal_of(const Delta& delta, std::size_t bytes_max) const {
+    if (!accepts(delta.kind))
+      return "its kind is " + encode(json, kind) + ", not " + encode(json, delta.kind) + "; use another key";
+    if (delta.edits.empty()) return std::nullopt;
+    Contents merged = *this;
+    merged.merge(delta);
+    const std::size_t bytes = encode(json, merged).size();
+    if (bytes <= bytes_max || bytes <= encode(json, *this).size()) return std::nullopt;
+    return "it would exceed " + std::to_string(bytes_max / 1024) + " KiB; divide the data among several keys";
+  }
+
+  Any value() const {
+    if (kind == Kind::counter) return Any::of(count);
+    if (kind == Kind::set) {
+      std::vector<std::string> elements;
+      for (const auto& [name, versions] : entries) elements.push_back(name);
+      return Any::of(elements);
+    }
+    std::map<std::string, Any> values;
+    for (const auto& [name, versions] : entries)  // a tie goes to the first, which is the lowest writer
+      values[name] = std::ranges::max_element(versions, {}, time_of)->second.value;
+    return kind == Kind::map ? Any::of(values) : values[""];
+  }
+
+ private:
+  static std::int64_t time_of(const Versions::value_type& version) { return version.second.time_us; }
+};
+
+}  // namespace shoal::distributed_data

@@ -1,0 +1,212 @@
+// Data that every host can write. A host's view of a key is its replica of the key's entity, plus its own
+// updates that the replica does not include yet. The local worker keeps those updates, and sends them.
+
+#include "shoal/distributed_data.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "contents.hpp"
+#include "key.hpp"
+#include "shoal/json.hpp"
+#include "shoal/shoal.hpp"
+#include "subscriptions.hpp"
+
+namespace shoal::distributed_data {
+namespace {
+
+constexpr std::size_t key_bytes_max = 255;  // a key is also the name of a timer
+constexpr std::size_t contents_bytes_max = 128 * 1024;
+constexpr std::size_t backlogs_max = 10'000;
+constexpr Milliseconds resend_pause{1'000};
+
+// The updates of one key that this host's replica may not include yet.
+struct Backlog {
+  Delta sent;  // is repeated unchanged until the replica includes it
+  Delta next;  // collects the updates meanwhile
+  SHOAL_FIELDS(Backlog, sent, next)
+};
+
+// Whether a value can still be decoded inside a delta or a state: codecs accept 32 levels of nesting.
+bool is_shallow(const Any& value) {
+  try {
+    decode<Any>(json, "[[[[[[[[" + encode(json, value) + "]]]]]]]]");
+    return true;
+  } catch (const DecodeError&) {
+    return false;
+  }
+}
+
+// Adds an update to the delta, whose sequence number is already that of the update. `base` is the writer's
+// view without this delta.
+void record(Delta& delta, const Update& update, const Contents& base, std::int64_t time_us) {
+  if (delta.kind == Kind::counter) {
+    delta.amount = wrapping_sum(delta.amount, update.amount);
+    return;
+  }
+  const std::string name = delta.kind == Kind::register_ ? "" : update.name;
+  Edit edit;
+  if (const auto found = base.entries.find(name); found != base.entries.end()) {
+    for (const auto& [writer, version] : found->second) edit.seen[writer] = version.sequence;
+  }
+  if (update.operation != Operation::remove && update.operation != Operation::erase)
+    edit.version = Version{delta.sequence, time_us, delta.kind == Kind::set ? Any{} : update.value};
+  delta.edits.erase(name);
+  if (edit.version || !edit.seen.empty()) delta.edits.emplace(name, std::move(edit));
+}
+
+// No input may fail a turn, because the worker would restart without its backlogs.
+struct Worker {
+  WriterId writer = 0;
+  std::uint64_t sequence = 0;
+  std::map<std::string, Backlog> backlogs;
+  Subscriptions subscriptions;
+  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions)
+
+  static AllowList configure(const Config& config) { return config.as<AllowList>(json); }
+
+  void on(Context& ctx, const Update& update) {
+    if (!check_key(ctx, update.key)) return;
+    if (const auto refusal = try_update(ctx, update))
+      return ctx.dead_letter("the key " + update.key + " was not updated: " + *refusal);
+    advance(ctx, update.key);
+    if (ctx.expects_reply()) ctx.reply(value_of(ctx, update.key));
+  }
+
+  void on(Context& ctx, const Get& get) const {
+    if (check_key(ctx, get.key)) ctx.reply(value_of(ctx, get.key));
+  }
+
+  void on(Context& ctx, const Subscribe& request) {
+    if (!check_key(ctx, request.key)) return;
+    const Value current = value_of(ctx, request.key);
+    if (const auto refusal = subscriptions.add(ctx, request, current))
+      return ctx.dead_letter("the key " + request.key + " was not subscribed: " + *refusal);
+    ctx.reply(current);
+  }
+
+  void on(Context&, const Unsubscribe& request) { subscriptions.remove(request); }
+
+  void on(Context& ctx, const Change& change) { advance(ctx, change.id); }
+
+  // Only the replica confirms a delta. If a reply did, the view would go back until the replica caught up.
+  void on_reply(Context& ctx, const Reply& reply) const {
+    const std::string key = reply.continuation().as<Get>().key;
+    if (backlogs.contains(key)) ctx.set_timer(key, resend_pause);
+  }
+
+  void on_timer(Context& ctx, const Timer& timer) {
+    const std::string key(timer.name());
+    const auto found = backlogs.find(key);
+    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent))
+      return send(ctx, key, found->second.sent);
+    advance(ctx, key);
+  }
+
+  void on_stop(Context& ctx, StopReason) const {
+    if (backlogs.empty()) return;
+    ctx.host().log(LogLevel::warning, "this host's last updates of " + std::to_string(backlogs.size()) +
+                                          " keys were not synchronized, and may be lost");
+  }
+
+ private:
+  static bool check_key(Context& ctx, const std::string& key) {
+    if (!key.empty() && key.size() <= key_bytes_max) return true;
+    ctx.dead_letter("a key must have 1 to 255 bytes");
+    return false;
+  }
+
+  static bool is_pending(Context& ctx, const std::string& key, const Delta& sent) {
+    const Key* replica = ctx.read<Key>(Key::type, key);
+    return !sent.empty() && (replica == nullptr || !replica->includes(sent));
+  }
+
+  static void send(Context& ctx, const std::string& key, const Delta& delta) {
+    try {
+      ctx.ask({Key::type, key}, "merge", delta, {}, then(0, Get{key}));
+    } catch (const EffectError&) {  // the type is not open, or the host is overloaded
+      ctx.set_timer(key, resend_pause);
+    }
+  }
+
+  // The view without `Backlog::next`.
+  Contents base_of(Context& ctx, const std::string& key) const {
+    const Key* replica = ctx.read<Key>(Key::type, key);
+    Contents contents = replica != nullptr ? replica->contents : Contents{};
+    const auto found = backlogs.find(key);
+    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent))
+      contents.merge(found->second.sent);
+    return contents;
+  }
+
+  Value value_of(Context& ctx, const std::string& key) const {
+    Contents view = base_of(ctx, key);
+    const auto found = backlogs.find(key);
+    if (found != backlogs.end()) view.merge(found->second.next);
+    return {key, view.kind, view.value(), found == backlogs.end()};
+  }
+
+  // Returns the reason if the update is refused.
+  std::optional<std::string> try_update(Context& ctx, const Update& update) {
+    const auto found = backlogs.find(update.key);
+    if (found == backlogs.end() && backlogs.size() >= backlogs_max)
+      return "10000 keys are waiting to be synchronized; run `shoal why`";
+    if (!is_shallow(update.value)) return "the value has more than 24 levels of nesting";
+    if (writer == 0) writer = ctx.random()() ^ static_cast<WriterId>(ctx.now().time_since_epoch().count());
+
+    const Contents base = base_of(ctx, update.key);
+    const Delta earlier = found != backlogs.end() ? found->second.next : Delta{};
+    Contents view = base;
+    view.merge(earlier);
+    const auto now = std::chrono::floor<std::chrono::microseconds>(ctx.now()).time_since_epoch();
+    Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind_of(update.operation)};
+    record(alone, update, view, now.count());
+    if (auto refusal = view.refusal_of(alone, contents_bytes_max)) return refusal;
+    if (std::int64_t sum = 0; __builtin_add_overflow(view.count, alone.amount, &sum))
+      return "the counter would overflow";
+
+    Delta& next = backlogs[update.key].next;
+    if (next.kind != alone.kind) {
+      if (!next.empty()) warn_of_loss(ctx, update.key, "another host has given it another kind");
+      next = {.writer = writer, .kind = alone.kind};
+    }
+    next.sequence = sequence;
+    record(next, update, base, now.count());
+    return std::nullopt;
+  }
+
+  // Sends the next delta once the replica includes the previous one, and tells the subscribers of any change.
+  // This does not wait for a timer, because timers stop when the host begins to shut down.
+  void advance(Context& ctx, const std::string& key) {
+    const auto found = backlogs.find(key);
+    if (found != backlogs.end() && !is_pending(ctx, key, found->second.sent)) {
+      Backlog& backlog = found->second;
+      backlog.sent = std::exchange(backlog.next, {});
+      if (backlog.sent.empty()) {
+        backlogs.erase(found);
+      } else {
+        send(ctx, key, backlog.sent);
+      }
+    }
+    if (subscriptions.has(key)) subscriptions.notify(ctx, value_of(ctx, key));
+  }
+};
+
+}  // namespace
+}  // namespace shoal::distributed_data
+
+namespace data = shoal::distributed_data;
+
+SHOAL_MODULE("distributed-data", "1.0.0",
+             shoal::entity<data::Worker>("distributed-data")
+                 .on<data::Update, data::Value>("update", shoal::json)
+                 .on<data::Get, data::Value>("get", shoal::json)
+                 .on<data::Subscribe, data::Value>("subscribe", shoal::json)
+                 .on<data::Unsubscribe, void>("unsubscribe", shoal::json)
+                 .on<shoal::Change, void>("changed", shoal::json),
+             shoal::entity<data::Key>(data::Key::type).on<data::Delta, void>("merge", shoal::json))

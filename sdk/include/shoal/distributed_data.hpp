@@ -1,0 +1,94 @@
+#pragma once
+// The messages and the reply of the bundled module `distributed-data`, whose counters, sets, registers and
+// maps can be updated on every host. All are encoded as JSON. docs/guide/distributed-data.md describes the
+// module.
+//
+//   namespace data = shoal::distributed_data;
+//   ctx.ask(data::worker, "update", data::Update::increment("visits"));
+//   …
+//   if (reply.ok()) visits = reply.as<data::Value>().value.as<std::int64_t>();
+
+#include <cstdint>
+#include <string>
+
+#include "shoal/any.hpp"
+#include "shoal/fields.hpp"
+#include "shoal/messages.hpp"
+
+namespace shoal::distributed_data {
+
+// The worker on the sender's host, which receives all these messages.
+inline constexpr Address worker{"distributed-data", "0"};
+
+// A key has no kind until its first update.
+enum class Kind { none, counter, set, register_, map };
+SHOAL_ENUM(Kind, none, counter, set, (register_, "register"), map)
+
+enum class Operation { increment, add, remove, assign, put, erase };
+SHOAL_ENUM(Operation, increment, add, remove, assign, put, erase)
+
+// The message `update`. Its reply is a Value.
+struct Update {
+  std::string key;  // 1 to 255 bytes
+  Operation operation = Operation::increment;
+  std::int64_t amount = 1;
+  std::string name{};  // of a set's element or a map's entry
+  Any value{};
+  SHOAL_FIELDS(Update, key, operation, amount, name, value)
+  SHOAL_DEFAULTED(Update, amount, name, value)
+
+  // Of a counter. The amount may be negative.
+  static Update increment(const std::string& key, std::int64_t amount = 1) {
+    return {.key = key, .operation = Operation::increment, .amount = amount};
+  }
+  // Of a set.
+  static Update add(const std::string& key, const std::string& element) {
+    return {.key = key, .operation = Operation::add, .name = element};
+  }
+  static Update remove(const std::string& key, const std::string& element) {
+    return {.key = key, .operation = Operation::remove, .name = element};
+  }
+  // Of a register.
+  template <class T>
+  static Update assign(const std::string& key, const T& value) {
+    return {.key = key, .operation = Operation::assign, .value = Any::of(value)};
+  }
+  // Of a map.
+  template <class T>
+  static Update put(const std::string& key, const std::string& name, const T& value) {
+    return {.key = key, .operation = Operation::put, .name = name, .value = Any::of(value)};
+  }
+  static Update erase(const std::string& key, const std::string& name) {
+    return {.key = key, .operation = Operation::erase, .name = name};
+  }
+};
+
+// The message `get`. Its reply is a Value.
+struct Get {
+  std::string key;
+  SHOAL_FIELDS(Get, key)
+};
+
+// The message `subscribe`. The entity `type` and `id` gets each new Value of the key as its `message`.
+struct Subscribe {
+  std::string key, type, id, message;
+  SHOAL_FIELDS(Subscribe, key, type, id, message)
+};
+
+// The message `unsubscribe`.
+struct Unsubscribe {
+  std::string key, type, id, message;
+  SHOAL_FIELDS(Unsubscribe, key, type, id, message)
+};
+
+// A key as one host sees it.
+struct Value {
+  std::string key;
+  Kind kind = Kind::none;
+  // An integer, a sorted array of strings, the register's value, or an object. Null if the kind is `none`.
+  Any value{};
+  bool synchronized = true;  // false while this host has updates of the key that may not be in the journal
+  SHOAL_FIELDS(Value, key, kind, value, synchronized)
+};
+
+}  // namespace shoal::distributed_data

@@ -1,0 +1,174 @@
+// Goal: conflicts are resolved as the guide says, bad input affects only its key, and nothing grows without
+// bound. Method: messages go through testkits into the linked module, and the test plays the network.
+#include <gtest/gtest.h>
+
+#include <limits>
+
+#include "hosts.hpp"
+
+namespace shoal::distributed_data::test {
+namespace {
+
+using namespace std::chrono_literals;
+using Lines = std::vector<std::string>;
+
+class DistributedData : public testing::Test {
+ protected:
+  void agree_on(const std::string& text) {
+    for (TestHost* host : {&a, &b, &a}) host->synchronize(keys, "k");
+    for (TestHost* host : {&a, &b}) {
+      EXPECT_EQ(host->text("k"), text);
+      EXPECT_TRUE(host->get("k").synchronized);
+    }
+  }
+
+  static void expect_refusal(const testkit::Turn& turn, const std::string& words) {
+    EXPECT_EQ(turn.status, Status::dead_letter);
+    EXPECT_NE(turn.error.find(words), std::string::npos) << turn.error;
+    EXPECT_TRUE(turn.asks.empty());
+  }
+
+  testkit::Kit keys{key_type};
+  TestHost a{1};
+  TestHost b{2, 24h * 365};  // its clock is a year ahead
+};
+
+TEST_F(DistributedData, AnAdditionSurvivesARemovalThatHasNotSeenIt) {
+  a.update(Update::add("k", "x"));
+  a.update(Update::add("k", "y"));
+  agree_on(R"(["x","y"])");
+  a.update(Update::add("k", "x"));
+  b.update(Update::remove("k", "x"));
+  b.update(Update::remove("k", "y"));
+  agree_on(R"(["x"])");
+}
+
+TEST_F(DistributedData, AFastClockWinsOnlyAgainstConcurrentWrites) {
+  b.update(Update::assign("k", std::string("fast")));
+  a.update(Update::assign("k", std::string("concurrent")));
+  agree_on(R"("fast")");
+  a.update(Update::assign("k", std::string("later")));
+  agree_on(R"("later")");
+}
+
+TEST_F(DistributedData, RemovedElementsLeaveNothingBehind) {
+  a.update(Update::add("k", "first"));
+  for (int number = 0; number < 100; ++number) {  // while the first delta is on its way
+    a.update(Update::add("k", std::to_string(number)));
+    a.update(Update::remove("k", std::to_string(number)));
+  }
+  EXPECT_LT(a.kit.save("0").size(), 500U);
+  agree_on(R"(["first"])");
+  b.update(Update::remove("k", "first"));
+  agree_on("[]");
+  EXPECT_NE(keys.describe("k").find(R"("entries":{})"), std::string::npos);
+}
+
+TEST_F(DistributedData, RestartsNeitherChangeACounterNorGrowIt) {
+  std::size_t bytes_after_300 = 0;
+  std::string recent;
+  for (std::uint64_t restart = 1; restart <= 400; ++restart) {
+    TestHost host(100 + restart);
+    host.update(Update::increment("k"));
+    keys.tell("k", "merge", host.outbox.at(0).body);
+    if (restart == 145) recent = host.outbox.at(0).body.value();
+    if (restart == 300) bytes_after_300 = keys.describe("k").size();
+  }
+  keys.tell("k", "merge", recent);  // from the oldest of the last 256 writers
+  EXPECT_LT(keys.describe("k").size(), bytes_after_300 + 200);
+  agree_on("400");
+}
+
+TEST_F(DistributedData, ADeltaIsRepeatedUntilTheReplicaIncludesItAndThenNothingIsSent) {
+  a.update(Update::increment("k", 5));
+  a.update(Update::increment("k", 2));
+  a.pass(7s);
+  ASSERT_EQ(a.outbox.size(), 2U);
+  EXPECT_EQ(a.outbox[0].body, a.outbox[1].body);
+  a.kit.answer(a.outbox[1], "", json);
+  EXPECT_EQ(a.text("k"), "7");
+  EXPECT_FALSE(a.get("k").synchronized);
+  agree_on("7");
+  a.update(Update::increment("k", 0));
+  a.update(Update::remove("other", "absent"));
+  a.pass(1min);
+  EXPECT_TRUE(a.outbox.empty());
+  EXPECT_TRUE(a.kit.advance(1h).empty());
+}
+
+TEST_F(DistributedData, BadUpdatesAreRefusedAndKeepThePendingOnes) {
+  a.update(Update::increment("k", std::numeric_limits<std::int64_t>::max()));
+  expect_refusal(a.update(Update::increment("k")), "overflow");
+  expect_refusal(a.update(Update::add("k", "x")), R"(its kind is "counter", not "set")");
+  expect_refusal(a.update(Update::increment("")), "1 to 255 bytes");
+  expect_refusal(a.ask("get", Get{std::string(256, 'k')}), "1 to 255 bytes");
+  expect_refusal(a.update(Update::assign("large", std::string(128 * 1024, 'x'))), "128 KiB");
+  const auto deep = decode<Any>(json, std::string(25, '[') + std::string(25, ']'));
+  expect_refusal(a.update(Update::assign("deep", deep)), "24 levels");
+  EXPECT_TRUE(a.ask("changed", Change{key_type, ""}).ok());
+  EXPECT_EQ(a.get("large").kind, Kind::none);
+  agree_on("9223372036854775807");
+}
+
+TEST_F(DistributedData, TheDeepestValueSurvivesAReplacementAndAMerge) {
+  const std::string deep = std::string(24, '[') + std::string(24, ']');
+  ASSERT_TRUE(a.update(Update::put("k", "x", decode<Any>(json, deep))).ok());
+  ASSERT_EQ(a.kit.reload("0"), Status::ok);
+  agree_on(R"({"x":)" + deep + "}");
+  EXPECT_EQ(keys.reload("k"), Status::ok);
+}
+
+TEST_F(DistributedData, OfTwoConcurrentKindsTheFirstToBeMergedWins) {
+  a.update(Update::increment("k"));
+  b.update(Update::add("k", "x"));
+  b.update(Update::add("k", "y"));
+  a.synchronize(keys, "k");
+  b.receive_replica("k", keys.describe("k"));
+  EXPECT_TRUE(b.update(Update::increment("k")).ok());
+  agree_on("2");
+  EXPECT_EQ(keys.log().size(), 1U);   // for x
+  EXPECT_EQ(b.kit.log().size(), 1U);  // for y, which was never sent
+}
+
+TEST_F(DistributedData, ConcurrentUpdatesMayOverfillAKeyWhichCanThenOnlyShrink) {
+  const std::string large(120 * 1024, 'x');
+  for (std::uint64_t number = 0; number < 4; ++number) {
+    TestHost host(10 + number);
+    ASSERT_TRUE(host.update(Update::put("k", std::to_string(number), large)).ok());
+    keys.tell("k", "merge", host.outbox.at(0).body);
+    EXPECT_EQ(keys.log().size(), number < 3 ? 0U : 1U);
+  }
+  a.synchronize(keys, "k");
+  expect_refusal(a.update(Update::put("k", "more", 1)), "128 KiB");
+  for (const char* name : {"0", "1", "2"}) EXPECT_TRUE(a.update(Update::erase("k", name)).ok());
+  agree_on("{}");
+}
+
+TEST_F(DistributedData, TheKeysThatWaitAreBounded) {
+  for (int number = 0; number < 10'000; ++number)
+    ASSERT_TRUE(a.update(Update::increment(std::to_string(number))).ok());
+  expect_refusal(a.update(Update::increment("k")), "10000 keys");
+  EXPECT_TRUE(a.update(Update::increment("0")).ok());
+}
+
+TEST_F(DistributedData, ASubscriberGetsEachValueOnceAndOutlivesAnother) {
+  for (const char* id : {"p", "q"}) a.ask("subscribe", Subscribe{"k", "screen", id, "show"});
+  a.update(Update::increment("k"));
+  a.ask("unsubscribe", Unsubscribe{"k", "screen", "p", "show"});
+  ASSERT_EQ(a.kit.reload("0"), Status::ok);
+  b.update(Update::increment("k", 10));
+  agree_on("11");
+  EXPECT_EQ(a.told, (Lines{"p null", "q null", "p 1", "q 1", "q 11"}));
+}
+
+TEST_F(DistributedData, SubscriptionsMustBeAllowedAndAreBounded) {
+  expect_refusal(a.ask("subscribe", Subscribe{"k", "account", "1", "close"}), "config.allow");
+  expect_refusal(a.ask("subscribe", Subscribe{"k", "screen", "", "show"}), "tell");
+  for (int number = 0; number < 32; ++number)
+    ASSERT_TRUE(a.ask("subscribe", Subscribe{"k", "screen", std::to_string(number), "show"}).ok());
+  expect_refusal(a.ask("subscribe", Subscribe{"k", "screen", "late", "show"}), "32 subscribers");
+  EXPECT_TRUE(a.ask("subscribe", Subscribe{"k", "screen", "0", "show"}).ok());
+}
+
+}  // namespace
+}  // namespace shoal::distributed_data::test
