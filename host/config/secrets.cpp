@@ -53,7 +53,7 @@ std::string masked_text(std::string_view key, const std::string& text, Owner own
 Value masked_with(std::string_view key, const Value& value, Owner owner) {
   Value shown = value;
   if (owner == Owner::module && referenced_name(value) != nullptr) return shown;
-  if (is_secret_key(key)) {
+  if (is_secret_key(key) && (owner == Owner::module || !std::holds_alternative<List>(value.data))) {
     shown.data = std::string{secret_mask};
   } else if (auto* text = std::get_if<std::string>(&shown.data)) {
     *text = masked_text(key, *text, owner);

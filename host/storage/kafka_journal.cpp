@@ -167,15 +167,6 @@ class KafkaJournal final : public Journal {
   // Topics may have been created in advance, but a host writes to a topic as soon as it opens it.
   Result<void> check_import(const JournalImport& plan) override {
     SHOAL_TRY(topics, admin_->topics(timeout_));
-    for (const journal::JournalType& type : plan.types) {
-      const auto topic = topics.find(type.name);
-      if (topic == topics.end() || topic->second == type.shards) continue;
-      return error(
-          ErrorCode::refused,
-          "the journal topic {}{} has {} partitions, but type {} has {} shards in the export: create "
-          "the topic again with that many, or delete it",
-          prefix_, type.name, topic->second, type.name, type.shards);
-    }
     if (topics.contains(journal::import_type)) {
       SHOAL_TRY(mark, admin_->identify(journal::import_type, timeout_));
       if (mark && mark->writer.host == plan.id) return success();
@@ -189,6 +180,14 @@ class KafkaJournal final : public Journal {
       if (is_needed) return not_empty(type, "is not empty");
       SHOAL_TRY(identity, admin_->identify(type, timeout_));
       if (identity && identity->type == journal::type_number(type)) return not_empty(type, "is not empty");
+    }
+    for (const journal::JournalType& type : plan.types) {
+      const auto topic = topics.find(type.name);
+      if (topic == topics.end() || topic->second == type.shards) continue;
+      return error(ErrorCode::refused,
+                   "the journal topic {}{} has {} partitions, but type {} will have {} shards: create "
+                   "the topic again with that many, or delete it",
+                   prefix_, type.name, topic->second, type.name, type.shards);
     }
     return success();
   }

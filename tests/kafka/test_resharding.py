@@ -17,8 +17,8 @@ import shoal_host
 import topics
 from broker import free_ports
 from host_case import HostCase
-from test_delays import read_days, seconds_of
 from rounds_case import JAVA, KEYS, PATIENT, PYTHON, Member, RoundsCase
+from test_delays import read_days, seconds_of
 
 LONG = os.environ.get("SHOAL_TEST_LONG") == "1"
 HOUR_MS, DAY_MS, OFFSET_MS = 3_600_000, 86_400_000, 7_200_000
@@ -245,6 +245,25 @@ class Advice(RoundsCase, ReshardingCase):
         self.send()
         self.expect()
         self.assertEqual(0, self.host.shoal("why")[0])
+
+    def test_arrival_order_ends_the_warning(self):
+        self.prepare(4)
+        self.send(100)
+        self.grow(6)
+        self.send(2)
+        self.start()
+        self.why("records have run out of order")
+        self.tables["types.tally"]["source_order"] = "arrival"
+        self.apply("--yes")
+        self.host.wait(lambda: "out of order" not in self.host.shoal("why")[1], "the warning ends")
+
+    def test_exactly_once_output_needs_a_partition_for_each_mark(self):
+        self.prepare(4, outputs="exactly_once")
+        self.send()
+        self.start().wait_finished(len(KEYS))
+        self.stop_and_export()
+        refusal = self.import_as("--set", "types.tally.shards=8", code=1)
+        self.assertIn("choose another journal.kafka_topic_prefix", refusal)
 
     def test_a_source_that_holds_needs_a_fitting_count(self):
         self.prepare(4)

@@ -337,7 +337,17 @@ std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
 void Shard::follow_crashes() {
   const CrashBoard* board = context_.shared_state->crashes;
   if (board == nullptr || board->version() == 0) return;
-  guard().follow(*board->list(), board->member(), generations(), rollout_.reached());
+  // The hosts remember the shard in which a crash has happened, but the type may have been resharded since.
+  const bool is_placed = context_.policy.durability != Durability::none && placement().is_settled();
+  const auto known = board->list();
+  CrashList crashes;
+  for (Crash crash : known->all()) {
+    if (is_placed && crash.type == context_.type_number && !crash.entity.empty() &&
+        placement().accepts(crash.entity))
+      crash.shard = placement().home(to_bytes(crash.entity));
+    crashes.merge(crash);
+  }
+  guard().follow(crashes, board->member(), generations(), rollout_.reached());
   recover_unparked();
 }
 

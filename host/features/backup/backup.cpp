@@ -168,7 +168,10 @@ Result<ImportedApplication> application_after(const config::Loaded& loaded, cons
         "original key, or run 'shoal journal sign' after the import");
   }
   config::Document document = document_after_import(stored.history.back(), loaded);
-  SHOAL_TRY(config, config_with(document, loaded.config));
+  // A type that only --set names has turned the mode "auto" off.
+  config::HostConfig host = loaded.config;
+  if (host.journal.mode == "off") host.journal.mode = "on";
+  SHOAL_TRY(config, config_with(document, host));
   return ImportedApplication{std::move(config), std::move(document), std::move(stored), std::move(keys)};
 }
 
@@ -252,6 +255,7 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
     if (type.name != journal::application_type && type_of_log(config, type.name) == nullptr)
       imported.warnings.push_back(fmt::format("type {} is not durable in this configuration", type.name));
   }
+  SHOAL_TRYV(check_assigned_types(loaded, config, manifest));
   SHOAL_TRY(layouts, choose_layouts(config, options.directory, manifest));
   SHOAL_TRY(sources, open_sources(config, options.resume, imported));
   SHOAL_TRY(resharder, layouts.empty() ? std::unique_ptr<Resharder>()
@@ -261,9 +265,9 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
   SHOAL_TRYV(journal->check_import(plan));
   SHOAL_TRY(seeks, imported.is_by_timestamp ? relocate(*sources, options, imported) : Seeks());
   for (const auto& [log, layout] : layouts) {
-    if (sources) SHOAL_TRYV(check_partition_counts(config, layout, *sources));
-    if (sources && !options.allows_reordering)
-      SHOAL_TRYV(check_backlog(config, layout, *sources, manifest.bookmarks));
+    if (!sources) break;
+    SHOAL_TRYV(check_partition_counts(config, layout, *sources, imported.warnings));
+    if (!options.allows_reordering) SHOAL_TRYV(check_backlog(config, layout, *sources, manifest.bookmarks));
   }
   if (options.is_dry_run) return imported;
   const WriteLogs write =

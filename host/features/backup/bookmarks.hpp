@@ -27,8 +27,10 @@ class Bookmarks {
   const std::string& cluster_id() const { return cluster_id_; }
   // Returns the source's topics that exist, sorted.
   std::vector<std::string> topics_of(const config::Source& source) const;
-  // Requires: the topic exists.
-  std::uint32_t partition_count(const std::string& topic) const { return topics_.at(topic); }
+  // Returns 0 if the topic does not exist.
+  std::uint32_t partition_count(const std::string& topic) const {
+    return topics_.contains(topic) ? topics_.at(topic) : 0;
+  }
 
   // Returns the committed offsets of the sources of non-durable types. Call it before the cut: whatever those
   // records have told durable entities is then in the export.

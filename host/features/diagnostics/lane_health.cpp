@@ -9,6 +9,7 @@
 
 #include "host/api/issue_text.hpp"
 #include "host/api/percent.hpp"
+#include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/diagnostics/blocking_status.hpp"
 #include "host/features/diagnostics/diagnostics.hpp"
@@ -111,7 +112,8 @@ void add_waiting_entities(const lanes::OpenType& type, std::vector<management::H
   issue.command = fmt::format("shoal entity park {} {}", type.name, management::shell_word(id));
 }
 
-void add_type_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+void add_type_warnings(const lanes::OpenType& type, const config::Config& config,
+                       std::vector<management::HealthIssue>& issues) {
   if (const std::uint64_t parked = type.sum(&lanes::TypeCounters::parked); parked > 0) {
     issues.push_back({.code = "parked_entities",
                       .message = fmt::format("type {} has {} parked {}", type.name, parked,
@@ -125,7 +127,8 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
                           "type {} is event-sourced, but its handlers change its state directly", type.name),
                       .type = type.name});
   }
-  if (const std::uint64_t reordered = type.sum(&lanes::TypeCounters::reordered); reordered > 0) {
+  const std::uint64_t reordered = type.sum(&lanes::TypeCounters::reordered);
+  if (reordered > 0 && config::settings_of(config, type.name).source_order == "timestamp") {
     issues.push_back({.code = "records_reordered",
                       .message = fmt::format("type {}: at least {} of its records have run out of order",
                                              type.name, reordered),
@@ -189,7 +192,8 @@ management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& 
 void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog) {
   host.health.add_checks([&](HostHealth::Checks& checks) { checks.push_back(check_lanes(host, watchdog)); });
   host.health.add_warnings([&host](HostHealth::Issues& issues) {
-    for (const auto& type : host.types.all()) add_type_warnings(*type, issues);
+    const auto config = host.config.get();
+    for (const auto& type : host.types.all()) add_type_warnings(*type, *config, issues);
   });
 }
 

@@ -2,6 +2,7 @@
 crash it again. Method: a real host whose module aborts, kills it or overflows its stack, when a record of a
 mock cluster or a message tells it to; after each crash it is started again."""
 
+import contextlib
 import ctypes
 import os
 import pathlib
@@ -107,6 +108,23 @@ class Crash(unittest.TestCase):
             self.restart(host, signal.SIGABRT)
         host.wait(lambda: host.status()["record_dead_letters"].get("parked") == 1, "the record is refused")
         self.assertIn("crashed a host 3 times", host.shoal("entity", "parked", "trouble-blocking")[1])
+
+    def test_a_parked_entity_stays_parked_after_resharding(self):
+        host = self.make_fragile(partitioner="murmur2").start_ready()
+        for _ in range(3):
+            with contextlib.suppress(OSError):
+                self.add(host, "a", "abort")
+            self.restart(host, signal.SIGABRT).wait(lambda: host.get("/readyz")[0] == 200, "it is ready")
+        self.assertEqual(422, self.add(host, "a")[0])
+        self.assertEqual(0, host.stop())
+        config, export = ("--config", str(host.folder / "shoal.toml")), str(host.folder / "export")
+        subprocess.run([host.program, "journal", "export", "--to", export, *config], check=True)
+        (host.folder / "data" / "journal").rename(host.folder / "former")
+        layout = ("--set", "types.fragile.shards=7")
+        subprocess.run([host.program, "journal", "import", "--from", export, *layout, *config], check=True)
+        self.assertEqual(422, self.add(host.start_ready(), "a")[0])
+        self.assertEqual(0, host.shoal("entity", "unpark", "fragile", "a")[0])
+        host.wait(lambda: self.add(host, "a")[0] == 200, "the entity runs again")
 
     def test_a_tell_that_a_replayed_record_sends_again(self):
         host = self.make_fragile(self.source_of("id,then,path\na,abort,x\na,not,x\n", "relay", "add")).start()

@@ -183,6 +183,12 @@ class OfHost(BackupCase):
         self.assertIn("row: resharded from 2 to 5 shards", self.succeeds(host, *words))
         self.assertEqual([f"first of {name}" for name in ROWS], self.values(host.start_ready()))
 
+    def test_a_host_without_an_application_reshards_the_exported_one(self):
+        self.exported_host()
+        bare, words = self.enterContext(shoal_host.Host({})), ["import", "--from", self.export, "--set"]
+        self.fails("the export has no durable type rows", bare, *words, "types.rows.shards=3")
+        self.assertIn("row: resharded from 2 to 3 shards", self.succeeds(bare, *words, "types.row.shards=3"))
+
     def test_a_failed_export_leaves_no_files(self):
         host = self.exported_host()
         self.fails("is not empty", host, "export", "--to", self.export)

@@ -96,7 +96,7 @@ std::string disorder_of_readers(const sharding::HomeTable& table,
   return unlisted == 0 ? "" : "a host reads ahead although the table does not say so";
 }
 
-bool are_standbys_even(const sharding::HomeTable::Type& type) {
+bool are_standbys_even(const sharding::HomeTable::Type& type, std::map<Uid, std::string> zones) {
   std::map<Uid, std::map<Uid, int>> counts;  // by home and standby
   std::set<Uid> members;
   for (const sharding::Home& home : type.homes) {
@@ -108,7 +108,7 @@ bool are_standbys_even(const sharding::HomeTable::Type& type) {
   for (auto& [home, of_home] : counts) {
     for (const Uid one : members) {
       for (const Uid other : members) {
-        if (other != home && of_home[one] > of_home[other] + 1) return false;
+        if (other != home && zones[one] == zones[other] && of_home[one] > of_home[other] + 1) return false;
       }
     }
   }

@@ -62,6 +62,7 @@ std::string disorder_of_readers(const sharding::HomeTable& table,
                                 const std::map<Uid, const ReaderModel*>& models, std::size_t standbys);
 
 // Whether the standbys of each home's shards are spread evenly over the hosts that are standbys at all.
-bool are_standbys_even(const sharding::HomeTable::Type& type);
+// Only hosts of the same zone are compared. `zones` may omit those without one.
+bool are_standbys_even(const sharding::HomeTable::Type& type, std::map<Uid, std::string> zones = {});
 
 }  // namespace shoal::sim::shards

@@ -327,7 +327,11 @@ std::string StrategyWorld::misplaced(TypeNumber type, const sharding::Strategies
     view.shards[shard].is_fixed = is_fixed;
   }
   if (choice.follows()) return "";
-  if (!are_standbys_even(*table().find(type))) return "its standbys are spread unevenly";
+  std::map<Uid, std::string> zones;
+  for (const auto& [node, roles] : hosts().setup().world.roles) {
+    if (roles.front().starts_with(cluster::zone_role_prefix)) zones[hosts().uid(node)] = roles.front();
+  }
+  if (!are_standbys_even(*table().find(type), zones)) return "its standbys are spread unevenly";
   const auto threshold =
       choice.is_built_in() && !choice.settings.empty() ? std::stoul(choice.settings.front().value) : 1;
   const AllocationAnswer answer =

@@ -62,7 +62,7 @@ TEST(AllocationJson, RandomViewsComeBack) {
 }
 
 TEST(AllocationJson, AbsentFieldsHaveDefaultsAndUnknownOnesArePassedOver) {
-  EXPECT_EQ(view_from_json(R"({"new": [{"a": -1e9}], "shards": [{"lag": 1}], "members": [{"zone": null}]})"),
+  EXPECT_EQ(view_from_json(R"({"new": [{"a": -1e9}], "shards": [{"lag": 1}], "members": [{"rack": null}]})"),
             (AllocationView{"", {{""}}, {{}}}));
 }
 

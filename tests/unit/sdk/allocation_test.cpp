@@ -114,8 +114,8 @@ TEST(Allocation, ReadsTheLongerRowsOfANewerHost) {
     shoal_shard row;
     std::uint64_t newer = UINT64_MAX;
   };
-  const LongMember members[] = {{{sizeof(LongMember), 1, {}, nullptr, 0, 0, 0, 0, 0}},
-                                {{sizeof(LongMember), 7, {}, nullptr, 0, 0, 0, 0, 0}}};
+  const LongMember members[] = {{{sizeof(LongMember), 1, {}, nullptr, 0, 0, 0, 0, 0, {}}},
+                                {{sizeof(LongMember), 7, {}, nullptr, 0, 0, 0, 0, 0, {}}}};
   LongShard shards[] = {{{sizeof(LongShard), 0, 0, 1, 0, 0, nullptr, 0, 0}},
                         {{sizeof(LongShard), 0, 0, 5, 0, 0, nullptr, 0, 0}}};
   shoal_allocation abi{sizeof(abi),

@@ -155,14 +155,29 @@ Result<Layouts> choose_layouts(const config::Config& config, const std::filesyst
 }
 
 Result<void> check_partition_counts(const config::Config& config, const Layout& layout,
-                                    const Bookmarks& topics) {
+                                    const Bookmarks& topics, std::vector<std::string>& warnings) {
+  const std::string mark_topic = config.journal.kafka_topic_prefix + log_name_of(config, layout.type);
+  const std::uint32_t marks = topics.partition_count(mark_topic);
+  if (settings_of(config, layout.type).outputs == "exactly_once" && marks > 0 &&
+      marks < layout.shard_count()) {
+    return error(
+        ErrorCode::refused,
+        "topic {} has {} partitions, but the exactly-once output of type {} needs {}: choose another "
+        "journal.kafka_topic_prefix",
+        mark_topic, marks, layout.type, layout.shard_count());
+  }
   for (const config::Source& source : config.sources) {
-    if (source.type != layout.type ||
-        misplaced_records_of(config, source) == config::MisplacedRecords::forward)
-      continue;
+    if (source.type != layout.type) continue;
     for (const std::string& topic : topics.topics_of(source)) {
       const std::uint32_t count = topics.partition_count(topic);
       if (source.joins_group() ? count == layout.shard_count() : count % layout.shard_count() == 0) continue;
+      if (misplaced_records_of(config, source) == config::MisplacedRecords::forward) {
+        warnings.push_back(fmt::format(
+            "topic {} has {} partitions, so type {} will forward its records, and a later growth may reorder "
+            "them: to grow the topic, do that before you reshard",
+            topic, count, layout.type));
+        continue;
+      }
       return error(ErrorCode::refused,
                    "source '{}' does not forward records, and its topic {} has {} partitions: set "
                    "types.{}.shards = {}",
@@ -191,13 +206,12 @@ Result<void> check_backlog(const config::Config& config, const Layout& layout, c
       }
       SHOAL_TRY(is_safe, is_placed_alike(config, layout, starts));
       if (is_safe) continue;
-      return error(
-          ErrorCode::refused,
-          "topic {} has unread records that were placed with another partition count or partitioner, so "
-          "newer "
-          "records of their keys could overtake them in the resharded type {}: run the hosts until they have "
-          "read those records, and export again, or add --allow reorder",
-          topic, layout.type);
+      return error(ErrorCode::refused,
+                   "topic {} has unread records that were placed with another partition count or "
+                   "partitioner, so newer records of their keys could overtake them in the resharded type "
+                   "{}: run the hosts until they have "
+                   "read those records, and export again, or add --allow reorder",
+                   topic, layout.type);
     }
   }
   return success();

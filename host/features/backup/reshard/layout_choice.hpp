@@ -3,6 +3,8 @@
 
 #include <filesystem>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "host/config/config.hpp"
 #include "host/features/backup/bookmarks.hpp"
@@ -16,9 +18,10 @@ namespace shoal::backup {
 Result<Layouts> choose_layouts(const config::Config& config, const std::filesystem::path& directory,
                                const Manifest& manifest);
 
-// Fails with `refused` if a source that does not forward would have misplaced records.
+// Fails with `refused` if a source that does not forward would have misplaced records, or if the
+// topic for the type's exactly-once marks is too small. Warns if a source would forward records.
 Result<void> check_partition_counts(const config::Config& config, const Layout& layout,
-                                    const Bookmarks& topics);
+                                    const Bookmarks& topics, std::vector<std::string>& warnings);
 
 // Fails with `refused` if a key's newer records could overtake the unread ones after the bookmarks, because
 // producers place them in another partition.

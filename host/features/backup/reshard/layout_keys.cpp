@@ -1,4 +1,5 @@
 #include "host/features/backup/reshard/layout_keys.hpp"
+#include "host/config/type_settings.hpp"
 
 #include <fmt/core.h>
 
@@ -36,15 +37,33 @@ void set_type_key(Document& document, const std::string& type, const std::string
   if (element->keys.empty()) document.elements.erase(element);
 }
 
+bool is_assigned(const config::Loaded& loaded, const std::string& type, const char* key) {
+  return std::ranges::count(loaded.settings, fmt::format("--set types.{}.{}", type, key),
+                            &config::Setting::origin) > 0;
+}
+
 }  // namespace
+
+Result<void> check_assigned_types(const config::Loaded& loaded, const config::Config& config,
+                                  const Manifest& manifest) {
+  for (const config::EntityType& type : loaded.config.types) {
+    if (std::ranges::count(manifest.types, log_name_of(config, type.name), &journal::JournalType::name) > 0)
+      continue;
+    for (const char* key : layout_key_names) {
+      if (!is_assigned(loaded, type.name, key)) continue;
+      return error(ErrorCode::refused,
+                   "--set types.{0}.{1}: the export has no durable type {0}: check its name", type.name, key);
+    }
+  }
+  return success();
+}
 
 Document document_after_import(const application::Revision& revision, const config::Loaded& loaded) {
   std::vector<std::pair<std::string, std::string>> assigned;
   Document rest = loaded.document;
   for (const config::EntityType& type : loaded.config.types) {
     for (const char* key : layout_key_names) {
-      const std::string origin = fmt::format("--set types.{}.{}", type.name, key);
-      if (std::ranges::count(loaded.settings, origin, &config::Setting::origin) == 0) continue;
+      if (!is_assigned(loaded, type.name, key)) continue;
       assigned.emplace_back(type.name, key);
       set_type_key(rest, type.name, key, "");
     }

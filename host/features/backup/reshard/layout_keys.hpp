@@ -17,4 +17,9 @@ config::Document document_after_import(const application::Revision& revision, co
 void add_revision(Resharder& resharder, application::StoredHistory stored, const config::Document& document,
                   const Layouts& layouts, const application::SigningKeys& keys);
 
+// Fails with `refused` if --set gives a layout to a type that has no log in the export. `config` has the
+// application after the import.
+Result<void> check_assigned_types(const config::Loaded& loaded, const config::Config& config,
+                                  const Manifest& manifest);
+
 }  // namespace shoal::backup

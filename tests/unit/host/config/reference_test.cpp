@@ -90,9 +90,10 @@ TEST(Reference, WithItsExamplesLoads) {
       std::filesystem::path{testing::TempDir()} / ("shoal_reference_" + std::to_string(::getpid()) + ".toml");
   LoadOptions options = options_for(file);
   options.sets = {"kafka.bootstrap_servers=127.0.0.1:9092", "types.aircraft.durability=state"};
-  // These two groups of examples exclude each other, and a host's file has no hashes.
-  for (const char* omitted : {"\n(sha256|workers) = .*", "\n(sha256|shards|active_entities_max) = .*"}) {
-    std::ofstream(file) << std::regex_replace(with_examples(reference_text()), std::regex(omitted), "");
+  // These two groups of examples exclude each other, as do a token and SCRAM. A host's file has no hashes.
+  for (const std::string group : {"workers", "shards|active_entities_max"}) {
+    const std::regex omitted("\n((sha256|" + group + ") = |token_file = .secrets).*");
+    std::ofstream(file) << std::regex_replace(with_examples(reference_text()), omitted, "");
     const auto loaded = load(options);
     EXPECT_TRUE(loaded) << loaded.error().message;
   }

@@ -77,11 +77,14 @@ TEST_F(StoredApplication, AnImportChecksTheApplicationThatHostsWillRun) {
     return run("new", {"journal", "import", "--from", export_, "--dry-run"},
                fmt::format("[application]\nversion = {}\n{}", version, orders_with(shards)));
   };
-  EXPECT_EQ(dry_run(5, 2).err, "") << "the file is unchanged";
-  EXPECT_EQ(dry_run(4, 3).err, "") << "the file is outdated";
-  EXPECT_THAT(dry_run(6, 3).err, HasSubstr("4 shards in the export, but 3"));
+  const auto keeps_layout = testing::AllOf(HasSubstr("revision 2"), testing::Not(HasSubstr("resharded")));
+  EXPECT_THAT(dry_run(5, 2).out, keeps_layout) << "the file is unchanged";
+  EXPECT_THAT(dry_run(4, 3).out, keeps_layout) << "the file is outdated";
+  EXPECT_THAT(dry_run(6, 3).out, HasSubstr("resharded from 4 to 3 shards"));
   const std::vector<std::string> copy{"journal", "import", "--from", export_, "--without-application"};
-  EXPECT_THAT(run("new", copy, orders_with(2)).err, HasSubstr("4 shards in the export, but 2"));
+  std::vector<std::string> trial = copy;
+  trial.emplace_back("--dry-run");
+  EXPECT_THAT(run("new", trial, orders_with(2)).out, HasSubstr("resharded from 4 to 2 shards"));
   EXPECT_EQ(run("new", copy, orders_with(4)).exit_code, 0);
   EXPECT_EQ(host_on("new", key_).read().value(), History{});
 }

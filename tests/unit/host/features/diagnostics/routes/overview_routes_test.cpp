@@ -28,7 +28,8 @@ TEST_F(OverviewRoutesTest, AStandaloneHostShowsItself) {
   const Json overview = document("/v1/overview?by=entities&host=host-1");
   EXPECT_EQ(overview["cluster"], nullptr);
   EXPECT_EQ(overview["hosts"], Json::parse(R"([{"name": "host-1", "status": "Up", "busy_percent": 41,
-                                                "entities": 12, "turns": 900.2, "cells": "12"}])"));
+                                                "entities": 12, "turns": 900.2, "cells": "12",
+                                                "zone": null}])"));
   EXPECT_EQ(overview["shards"][1], Json::parse(R"({"type": "aircraft", "shard": 1, "state": "open", "lag": 7,
                                                    "lag_ms": 300, "work_us": 50, "entities": 2})"));
   EXPECT_EQ(document("/v1/timeline")["events"][0]["message"], "it moved");
