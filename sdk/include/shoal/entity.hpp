@@ -261,11 +261,11 @@ struct Entity {
     detail::check_message_name(message_name);
     detail::check_distinct(messages, message_name);
     Entity<Behaviour, typename Messages::template Append<Message>, Events, OlderStates> longer{};
-    using Reply = typename detail::ReplyOf<Behaviour, Message, ReplyType>::type;
+    using ReplyBody = typename detail::ReplyOf<Behaviour, Message, ReplyType>::type;
     using Body = std::conditional_t<detail::Undecoded<Message>, Raw, Message>;
     longer.messages = detail::appended(
         messages, detail::MessageEntry{message_name, &codec, &detail::shape_of<Body>,
-                                       &detail::shape_of<Reply>, detail::reply_tag<Reply>()});
+                                       &detail::shape_of<ReplyBody>, detail::reply_tag<ReplyBody>()});
     longer.events = events;
     return with_rest(longer);
   }
