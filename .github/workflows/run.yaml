@@ -7,7 +7,7 @@ on:
       system: {type: string, default: "debian:12"}
       runner: {type: string, default: ubuntu-24.04}
       cache: {type: string, default: "", description: The name of a compiler cache; by default none is kept}
-      micromamba: {type: boolean, default: false, description: For the validators of tests/package}
+      micromamba: {type: boolean, default: false, description: For tests/package and tests/kubernetes}
 permissions:
   contents: read
 

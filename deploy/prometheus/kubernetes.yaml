@@ -1,4 +1,5 @@
-# Scrapes the pods of deploy/kubernetes. Prometheus needs the right to list and watch pods in their namespace.
+# Scrapes the pods of the Helm release `orders`, for a Prometheus without the operator. Prometheus needs the
+# right to list and watch pods in their namespace.
 rule_files:
   - alerts.yaml
 
@@ -7,10 +8,10 @@ scrape_configs:
     scrape_interval: 15s
     scheme: https
     authorization:
-      credentials_file: shoal-token  # shoal token add prometheus --file tokens --allow monitor > shoal-token
+      credentials_file: shoal-token  # prometheus.token of the Secret orders-shoal-tokens
     tls_config:
-      ca_file: shoal-ca.crt
-      server_name: shoal  # the certificate has the Service's name, not the pods' addresses
+      ca_file: shoal-ca.crt  # ca.crt of the Secret orders-shoal-tls
+      server_name: orders-shoal  # the certificate has the Service's name, not the pods' addresses
     kubernetes_sd_configs:
       - role: pod
         namespaces:
@@ -18,8 +19,9 @@ scrape_configs:
     relabel_configs:
       - source_labels:
           - __meta_kubernetes_pod_label_app_kubernetes_io_name
+          - __meta_kubernetes_pod_label_app_kubernetes_io_instance
           - __meta_kubernetes_pod_container_port_name
-        regex: shoal;https
+        regex: shoal;orders;https
         action: keep
       - source_labels: [__meta_kubernetes_pod_name]
         target_label: host

@@ -62,6 +62,12 @@ def fetched(name, command):
     return folder
 
 
+def from_conda_forge(name, *packages):
+    """The folder of the packages' programs, below build/NAME. Raises Missing."""
+    words = ["micromamba", "create", "-y", "--override-channels", "-c", "conda-forge", *packages]
+    return fetched(name, lambda folder: [*words, "--prefix", folder]) / "bin"
+
+
 def tools_jar():
     """Kafka's command-line tools. The ones that the tests run need only the broker's jars. Raises Missing."""
     name = KAFKA_TOOLS.replace(":", "-")

@@ -26,12 +26,11 @@ PARTITIONS = 8
 class YearCase(unittest.TestCase):
     rows = None  # so many of the year; None: all
     broker_ip = "127.0.0.1"
-    broker_port = None  # a free one
 
     @classmethod
     def setUpClass(cls):
         cls.expected = oracle.read(limit=cls.rows)
-        cls.broker = Broker(ip=cls.broker_ip, port=cls.broker_port).start()
+        cls.broker = Broker(ip=cls.broker_ip).start()
         cls.addClassCleanup(cls.broker.close)
 
     @classmethod

@@ -46,15 +46,7 @@ SHOAL_DISTRIBUTED_DATA_MODULE=$<TARGET_FILE:distributed-data>")
 
 shoal_full_tier(netns_distributed_data netns_split_year netns_stalls_Kafka)
 
-if(SHOAL_TEST_TIME GREATER 1)  # the long run, which installs Prometheus
-  foreach(subject pods dashboard)
-    add_test(NAME netns_kubernetes_${subject}
-             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes/test_${subject}.py)
-    set_tests_properties(netns_kubernetes_${subject} PROPERTIES
-      LABELS netns TIMEOUT 1800 SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1
-      ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>")
-  endforeach()
-
+if(SHOAL_TEST_TIME GREATER 1)  # the long run
   foreach(release 1 2)
     shoal_add_module(utility_${release} SOURCES endurance/utility_module.cpp LINKS shoal::json shoal::msgpack)
     target_compile_definitions(utility_${release} PRIVATE RELEASE=${release})

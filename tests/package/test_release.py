@@ -46,8 +46,8 @@ def installed(name, command):
 
 
 def from_conda_forge(program, version):
-    words = ["micromamba", "create", "-y", "--override-channels", "-c", "conda-forge", f"{program}={version}"]
-    return installed(f"{program}-{version}", lambda folder: [*words, "--prefix", folder]) / program
+    name, package = f"{program}-{version}", f"{program}={version}"
+    return requirements.or_skip(lambda: requirements.from_conda_forge(name, package)) / program
 
 
 def python_with_cyclonedx():

@@ -47,9 +47,15 @@ class Names(unittest.TestCase):
         page = (ROOT / "docs" / "operations" / "monitoring.md").read_text()
         self.assertEqual(names, re.findall(r"^\| `(Shoal\w+)`", page, re.M))
 
-    def test_the_image_has_the_version_of_the_project(self):
+    def test_the_chart_and_its_image_have_the_version_of_the_project(self):
         version = re.search(r"project\(shoal VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
-        self.assertIn(f"image: shoal:{version}\n", (DEPLOY / "kubernetes" / "stateful-set.yaml").read_text())
+        chart = (DEPLOY / "helm" / "Chart.yaml").read_text()
+        self.assertIn(f"\nversion: {version}\nappVersion: {version}\n", chart)
+
+    def test_the_chart_has_a_default_for_each_value_of_its_schema(self):
+        schema = json.loads((DEPLOY / "helm" / "values.schema.json").read_text())
+        defaults = re.findall(r"^(\w+):", (DEPLOY / "helm" / "values.yaml").read_text(), re.M)
+        self.assertCountEqual(schema["properties"], [*defaults, "global"])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,59 @@
+{{- if .Values.monitoring.enabled }}
+{{- if not (or .Values.tokens.prometheus .Values.existingSecrets.tokens) }}
+{{- fail "monitoring.enabled needs the token `prometheus`: set tokens.prometheus to [monitor]" }}
+{{- end }}
+{{- $job := include "shoal.job" . }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  {{- include "shoal.metadata" . | nindent 2 }}
+    {{- with .Values.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "shoal.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: https
+      scheme: https
+      interval: 15s
+      authorization:
+        credentials:
+          name: {{ include "shoal.secretName" (list . "tokens") }}
+          key: prometheus.token
+      tlsConfig:
+        # The certificate has the Service's names, not the pods' addresses.
+        serverName: {{ include "shoal.name" . }}.{{ .Release.Namespace }}.svc
+        ca:
+          secret:
+            name: {{ include "shoal.secretName" (list . "tls") }}
+            key: ca.crt
+      relabelings:
+        - {action: replace, targetLabel: job, replacement: {{ $job }}}
+        - {action: replace, targetLabel: host, sourceLabels: [__meta_kubernetes_pod_name]}
+        # A pod's series continue when it returns with another address.
+        - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- if .Values.monitoring.alerts }}
+{{- /* Each release has its own copy of the rules, so every selector is restricted to its job. */}}
+{{- $alerts := .Files.Get "alerts.yaml" | fromYaml }}
+{{- $matcher := printf "job=%q" $job }}
+{{- range $alerts.groups }}
+{{- range .rules }}
+{{- $query := regexReplaceAll `\b(shoal_\w+)\{` .expr (printf "${1}{%s," $matcher) }}
+{{- $query = regexReplaceAll `\b(shoal_\w+)([^\w{]|$)` $query (printf "${1}{%s}${2}" $matcher) }}
+{{- $_ := set . "expr" (replace `job=~"shoal.*"` $matcher $query) }}
+{{- end }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "shoal.metadata" . | nindent 2 }}
+    {{- with .Values.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- toYaml $alerts | nindent 2 }}
+{{- end }}
+{{- end }}
