@@ -2,8 +2,10 @@
 
 #include <fmt/core.h>
 #include <algorithm>
+#include <cctype>
 #include <cstring>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "host/config/cluster_consistency.hpp"
@@ -163,6 +165,16 @@ void check_journal(const Config& config, std::vector<Problem>& problems) {
   }
 }
 
+// See RFC 7628, section 3.1.
+bool are_extensions(const std::string& text) {
+  std::istringstream pairs(text);
+  for (std::string pair; std::getline(pairs >> std::ws, pair, ',');) {
+    const auto end = std::ranges::find_if_not(pair, [](unsigned char c) { return std::isalpha(c) != 0; });
+    if (end == pair.begin() || end == pair.end() || *end != '=') return false;
+  }
+  return true;
+}
+
 void check_token(const Kafka& kafka, std::vector<Problem>& problems) {
   if (!kafka.has_token_source()) return;
   const auto has = [&](const char* key, const char* value) {
@@ -175,6 +187,12 @@ void check_token(const Kafka& kafka, std::vector<Problem>& problems) {
   };
   if (!kafka.token_file.empty() && !kafka.token_command.empty())
     report("and kafka.token_command are both set: remove one");
+  if (!kafka.token_command.empty() && kafka.token_command.front().empty())
+    report("must begin with a program");
+  const auto extensions = kafka.client.find("sasl.oauthbearer.extensions");
+  if (extensions != kafka.client.end() && !are_extensions(extensions->second))
+    report(
+        "needs sasl.oauthbearer.extensions in the form KEY=VALUE,KEY=VALUE, with only letters in the keys");
   if (has("sasl.oauthbearer.method", "oidc"))
     report("and sasl.oauthbearer.method = \"oidc\" both provide the token: remove one");
   if ((!has("sasl.mechanism", "OAUTHBEARER") && !has("sasl.mechanisms", "OAUTHBEARER")) ||

@@ -156,6 +156,12 @@ struct Worker {
     const auto found = backlogs.find(update.key);
     if (found == backlogs.end() && backlogs.size() >= backlogs_max)
       return "10000 keys are waiting to be synchronized; run `shoal why`";
+    const Kind kind = kind_of(update.operation);
+    if (update.name.empty() == (kind == Kind::set || kind == Kind::map))
+      return update.name.empty() ? "the operation needs a `name`" : "the operation takes no `name`";
+    if (!update.value.is_null() && update.operation != Operation::assign &&
+        update.operation != Operation::put)
+      return "the operation takes no `value`";
     if (!is_shallow(update.value)) return "the value has more than 24 levels of nesting";
     if (writer == 0) writer = ctx.random()() ^ static_cast<WriterId>(ctx.now().time_since_epoch().count());
 
@@ -164,7 +170,7 @@ struct Worker {
     Contents view = base;
     view.merge(earlier);
     const auto now = std::chrono::floor<std::chrono::microseconds>(ctx.now()).time_since_epoch();
-    Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind_of(update.operation)};
+    Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind};
     record(alone, update, view, now.count());
     if (auto refusal = view.refusal_of(alone, contents_bytes_max)) return refusal;
     if (std::int64_t sum = 0; __builtin_add_overflow(view.count, alone.amount, &sum))

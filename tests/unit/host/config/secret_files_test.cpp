@@ -98,5 +98,14 @@ TEST_F(SecretFilesTest, TheKeyMustBeUnambiguous) {
   EXPECT_THAT(error_of("[kafka.client]\nsasl.password_file = 5"), HasSubstr("must be the path of a file"));
 }
 
+TEST_F(SecretFilesTest, ATokenHasOneSourceAndNeedsItsMechanism) {
+  const std::string message = error_of(
+      "[kafka]\ntoken_file = 'a'\ntoken_command = ['']\n[kafka.client]\nsasl.oauthbearer.method = 'oidc'\n"
+      "sasl.oauthbearer.extensions = 'pool=1, logical_cluster=2'\n");
+  for (const char* problem : {"are both set", "must begin with a program", "only letters in the keys",
+                              "both provide the token", "sasl.mechanism = \"OAUTHBEARER\""})
+    EXPECT_THAT(message, HasSubstr(problem));
+}
+
 }  // namespace
 }  // namespace shoal::config

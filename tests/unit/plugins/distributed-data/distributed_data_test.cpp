@@ -96,6 +96,16 @@ TEST_F(DistributedData, ADeltaIsRepeatedUntilTheReplicaIncludesItAndThenNothingI
   EXPECT_TRUE(a.kit.advance(1h).empty());
 }
 
+TEST_F(DistributedData, AFieldInTheWrongPlaceIsRefused) {
+  Update element = Update::assign("k", std::string("ada"));
+  element.operation = Operation::add;
+  Update amount = Update::assign("k", 5);
+  amount.operation = Operation::increment;
+  for (const Update& update : {element, amount, Update{.key = "k", .name = "x"}})
+    expect_refusal(a.update(update), "the operation");
+  EXPECT_EQ(a.get("k").kind, Kind::none);
+}
+
 TEST_F(DistributedData, BadUpdatesAreRefusedAndKeepThePendingOnes) {
   a.update(Update::increment("k", std::numeric_limits<std::int64_t>::max()));
   expect_refusal(a.update(Update::increment("k")), "overflow");
