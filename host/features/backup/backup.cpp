@@ -169,7 +169,7 @@ Result<ImportedApplication> application_after(const config::Loaded& loaded, cons
   }
   config::Document document = document_after_import(stored.history.back(), loaded);
   // A type that only --set names has turned the mode "auto" off.
-  config::HostConfig host = loaded.config;
+  config::Config host = loaded.config;
   if (host.journal.mode == "off") host.journal.mode = "on";
   SHOAL_TRY(config, config_with(document, host));
   return ImportedApplication{std::move(config), std::move(document), std::move(stored), std::move(keys)};
