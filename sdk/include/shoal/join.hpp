@@ -41,9 +41,19 @@ struct JoinRow {
   bool matched = false;
   // The time, origin and arrival of the next partner, if the item has more than one turn can report.
   std::optional<std::tuple<std::int64_t, std::uint64_t, std::uint64_t>> next = {};
-  // An item behind the watermark is incoming at that watermark. This is how much earlier its own time is.
+  SHOAL_FIELDS(JoinRow, left, right, matched, next)
+};
+
+// An item behind the watermark is incoming at that watermark. Only its row has the additional field, which
+// says how much earlier its own time is. A JoinRow preserves that as an unknown field.
+template <class Left, class Right>
+struct JoinRowBehind {
+  std::optional<Left> left = {};
+  std::optional<Right> right = {};
+  bool matched = false;
+  decltype(JoinRow<Left, Right>::next) next = {};
   std::optional<std::int64_t> behind_ms = {};
-  SHOAL_FIELDS(JoinRow, left, right, matched, next, behind_ms)
+  SHOAL_FIELDS(JoinRowBehind, left, right, matched, next, behind_ms)
 };
 
 }  // namespace detail
@@ -51,6 +61,7 @@ struct JoinRow {
 template <class Left, class Right>
 class Join : public detail::TimedQueues {
   using Row = detail::JoinRow<Left, Right>;
+  using RowBehind = detail::JoinRowBehind<Left, Right>;
 
  public:
   using stored_type = Row;
@@ -92,15 +103,18 @@ class Join : public detail::TimedQueues {
   static constexpr int lefts = 1;
   static constexpr int rights = 2;
 
-  bool add(Context& ctx, Row row) const {
+  bool add(Context& ctx, const Row& row) const {
     const Timestamp time = input_time(ctx);
-    if (const Milliseconds behind = ctx.watermark() - time; behind.count() > 0) {
-      const JoinInterval partners = partners_of(row.left ? lefts : rights);
-      if (behind > partners.to - std::min(partners.from, Milliseconds{0})) return false;
-      row.behind_ms = behind.count();
-      ctx.accept();
+    const Milliseconds behind = ctx.watermark() - time;
+    if (behind.count() <= 0) {
+      enqueue(ctx, time, 0, detail::ValueView::of(row));
+      return true;
     }
-    enqueue(ctx, ctx.watermark(), 0, detail::ValueView::of(row));
+    const JoinInterval partners = partners_of(row.left ? lefts : rights);
+    if (behind > partners.to - std::min(partners.from, Milliseconds{0})) return false;
+    ctx.accept();
+    const RowBehind delayed{.left = row.left, .right = row.right, .behind_ms = behind.count()};
+    enqueue(ctx, ctx.watermark(), 0, detail::ValueView::of(delayed));
     return true;
   }
 
@@ -116,7 +130,8 @@ class Join : public detail::TimedQueues {
     const int queue = own.left ? lefts : rights;
     const int other = own.left ? rights : lefts;
     Position position = entry.position;
-    position.time -= Milliseconds{own.behind_ms.value_or(0)};
+    if (!unknown.empty())
+      position.time -= Milliseconds{entry.row.value_as<RowBehind>().behind_ms.value_or(0)};
     Position start{position.time + partners_of(queue).from};
     const Timestamp last = position.time + partners_of(queue).to;
     if (const auto next = std::exchange(own.next, std::nullopt))

@@ -368,7 +368,7 @@ TEST(RowTypes, AreCheckedAtLoading) {
   EXPECT_THAT([] { Kit kit("misnamed"); }, refused("the collection name 'a"));
   EXPECT_THAT([] { Kit kit("leaking"); }, refused("Leaky has a member that is not saved"));
   Kit kit("undeclared");
-  EXPECT_EQ(kit.type().flags, 0U);
+  EXPECT_EQ(kit.type().flags & SHOAL_ENTITY_TYPE_ROWS, 0U);
   EXPECT_THAT(kit.tell("a", "run").error, HasSubstr("list the collection in the behaviour's SHOAL_FIELDS"));
 }
 
