@@ -331,7 +331,8 @@ class Reprocessing(HostCase):
             code, text = copy.run_with_configuration(*words)
             self.assertEqual(0, code, text)
             self.check_totals(copy.start(), [2, 3])
-            copy.wait_equal(10, lambda: copy.status()["sources"][1]["dead_letters_total"], "the late records")
+            late = "type road: 10 of"  # the first stage has no window, and passes them on
+            copy.wait(lambda copy=copy, late=late: late in str(copy.status()["issues"]), "the late records")
             self.assertEqual(0, copy.stop())
 
     def untimed(self):
@@ -372,7 +373,7 @@ class Reprocessing(HostCase):
         untimed.update({"types.ferry": whole["types.ferry"], "types.road": whole["types.road"]})
         untimed["sources"].append(whole["sources"][1])
         untimed["types.road"]["upstream"] = ["ferry"]
-        host.apply(untimed, "--allow", "dead-letters")
+        host.apply(untimed, "--allow", "dead-letters", "--allow", "stored-data")
         self.wait_ready(host)
 
     def test_a_module_that_does_not_fit_its_keys_is_refused(self):
