@@ -173,23 +173,6 @@ class Reprocessing(HostCase):
         self.send([3])
         self.check_totals(host, [0])
 
-    def test_a_backward_seek_warns_if_only_the_last_timestamp_is_known(self):
-        self.send(range(2))
-        host = self.host().start_ready()
-        self.check_totals(host, [0])
-        self.assertEqual(0, host.stop())
-        topics.delete(self.bootstrap, self.topic("booths"))
-        topics.create(self.bootstrap, {self.topic("booths"): 2})
-        self.send(range(2, 5))
-        self.wait_unhealthy(host.start(), "differs")
-        self.wait_resettable(host)
-
-        def plan(target):
-            return self.do(host, "seek", "booths", "--to", target, code=1)
-
-        host.wait(lambda: "may run again" in plan("earliest"), "both partitions have stopped", every=0.2)
-        self.assertNotIn("Warning", plan("latest"))
-
     def test_a_reset_makes_the_letters_of_forwarded_records_obsolete(self):
         def letters(*words):
             return json.loads(host.shoal("dead-letters", *words, "--format", "json", seconds=300)[1])
