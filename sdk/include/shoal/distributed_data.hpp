@@ -37,23 +37,23 @@ struct Update {
   SHOAL_FIELDS(Update, key, operation, amount, name, value)
   SHOAL_DEFAULTED(Update, amount, name, value)
 
-  // Of a counter. The amount may be negative.
+  // Updates a counter. The amount may be negative.
   static Update increment(const std::string& key, std::int64_t amount = 1) {
     return {.key = key, .operation = Operation::increment, .amount = amount};
   }
-  // Of a set.
+  // These update a set.
   static Update add(const std::string& key, const std::string& element) {
     return {.key = key, .operation = Operation::add, .name = element};
   }
   static Update remove(const std::string& key, const std::string& element) {
     return {.key = key, .operation = Operation::remove, .name = element};
   }
-  // Of a register.
+  // Updates a register.
   template <class T>
   static Update assign(const std::string& key, const T& value) {
     return {.key = key, .operation = Operation::assign, .value = Any::of(value)};
   }
-  // Of a map.
+  // These update a map.
   template <class T>
   static Update put(const std::string& key, const std::string& name, const T& value) {
     return {.key = key, .operation = Operation::put, .name = name, .value = Any::of(value)};

@@ -162,7 +162,7 @@ Result<void> Resharder::write(std::span<const ExportedLog> logs, const AppendRec
   return success();
 }
 
-// Of several outcomes with one key, the last is valid.
+// If a key has several outcomes, the last one wins.
 Result<void> Resharder::copy(const ExportedLog& log, Output& output) const {
   SHOAL_TRYV(
       copy_of(directory_)({&log, 1}, [&output](journal::LogShard shard, const journal::RecordBody& body) {
