@@ -2,6 +2,10 @@ add_test(NAME docs.pages COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}
 set_tests_properties(docs.pages PROPERTIES LABELS docs TIMEOUT 120)
 shoal_quick_tier(docs.pages)
 
+add_test(NAME docs.site COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_site.py)
+set_tests_properties(docs.site PROPERTIES LABELS docs TIMEOUT 1200)
+shoal_full_tier(docs.site)
+
 add_test(NAME docs.reference
          COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/reference.py $<TARGET_FILE:shoal>)
 set_tests_properties(docs.reference PROPERTIES LABELS docs TIMEOUT 120)
