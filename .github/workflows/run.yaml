@@ -33,6 +33,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0  # tests/compat builds the previous release
       - if: inputs.micromamba
         uses: mamba-org/setup-micromamba@v2
         with:

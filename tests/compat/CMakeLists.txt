@@ -40,5 +40,11 @@ set_tests_properties(process_compat_kafka PROPERTIES LABELS kafka DEPENDS kafka.
                      RESOURCE_GROUPS brokers:1)
 shoal_full_tier(process_compat_upgrade process_compat_kafka)
 
+shoal_process_tests(compat LONG previous_release TIMEOUT 720 ENVIRONMENT ${programs})
+if(TEST process_compat_previous_release)
+  set_tests_properties(process_compat_previous_release PROPERTIES LABELS kafka DEPENDS kafka.jars
+                       RESOURCE_GROUPS brokers:1 PROCESSORS 2)
+endif()
+
 add_custom_target(release_samples USES_TERMINAL
   COMMAND ${CMAKE_COMMAND} -E env ${programs} /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/samples.py)

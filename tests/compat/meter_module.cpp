@@ -18,7 +18,8 @@ using namespace std::chrono_literals;
 
 shoal::Window first_minute(shoal::Timestamp) { return {shoal::Timestamp{}, shoal::Timestamp{1min}}; }
 
-// A reading starts with L or R, its side. The reading "stashed" waits, and any other only advances the time.
+// A reading starts with L or R, its side, or with W if it is only for the custom window. The reading
+// "stashed" waits, and any other only advances the time.
 struct Meter {
   bool is_open = false;
   std::vector<std::string> notes;
@@ -35,6 +36,7 @@ struct Meter {
   void on(shoal::Context& ctx, const Text& reading) {
     const std::string& text = reading.text;
     if (text == "stashed") return is_open ? notes.push_back(text) : ctx.stash();
+    if (text[0] == 'W') custom.add(ctx, [&](Text& value) { value.merge(reading); });
     if (text[0] != 'L' && text[0] != 'R') return;
     for (const auto* windows : {&tumbling, &hopping, &session, &custom})
       windows->add(ctx, [&](Text& value) { value.merge(reading); });

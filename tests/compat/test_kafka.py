@@ -5,10 +5,10 @@ import shutil
 import unittest
 
 import samples
-from test_upgrade import BOTH_VERSIONS, NEXT, UpgradeCase
+from test_upgrade import BOTH_VERSIONS, NEXT, NextReleaseCase
 
 
-class KafkaJournal(UpgradeCase):
+class KafkaJournal(NextReleaseCase):
     def test_it_is_replayed_and_raised(self):
         for release in samples.supported_releases():
             with samples.Broker() as broker, samples.SampleHost(release, broker=broker) as host:

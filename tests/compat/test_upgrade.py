@@ -13,61 +13,22 @@ import traffic  # samples has put it on the path
 from callers import Callers
 from cluster_hosts import SECONDS, Cluster, shoal_host
 from samples import APPLICATION, RELEASE, VERSION, SampleHost
-from shared_shards import CLUSTER, NODE, SHARDING, SharedShards
+from upgrade_case import UpgradeCase, both_versions
 
 OLD, NEXT = shoal_host.SHOAL, os.environ["SHOAL_NEXT"]
 NEXT_VERSION = str(int(VERSION) + 1)
-BOTH_VERSIONS = f"needs cluster version {NEXT_VERSION}, .* at most version {VERSION}"
+BOTH_VERSIONS = both_versions(NEXT_VERSION)
 
 
 def too_early(novelty):
     return mock.patch.dict(os.environ, SHOAL_TEST_TOO_EARLY=novelty)
 
 
-class UpgradeCase(unittest.TestCase):
-    def raise_version(self, host, *options, says="is active", code=0, version=NEXT_VERSION):
-        """Repeats the command, because members of a busy machine may seem unreachable."""
-
-        def has_answer():
-            exit_code, *text = host.shoal("cluster", "raise-version", version, *options)
-            host.last_answer = "".join(text)
-            return exit_code == code and says in host.last_answer
-
-        host.wait(has_answer, f"the raise says '{says}'", SECONDS, every=0.5)
-
-    def is_too_old(self, host, subject):
-        host.program = OLD
-        self.assertEqual(78, host.start().process.wait(SECONDS), host.log())
-        self.assertRegex(host.log(5), f"{subject} {BOTH_VERSIONS}")
+class NextReleaseCase(UpgradeCase):
+    old_program, new_version = OLD, NEXT_VERSION
 
 
-class OfCluster(UpgradeCase):
-    def change(self, host, program):
-        """No call fails at the other hosts, unless a busy machine has made members seem unreachable."""
-        shards, clients = self.shards, self.clients
-
-        def suspicions():
-            return sum(one.log(1_000_000).count("is unreachable") for one in shards.started())
-
-        before = suspicions()
-        clients.refusals.clear()
-        shards.leave(host)
-        host.program = program
-        shards.join()
-        clients.run_on(shards.running)
-        if suspicions() == before:
-            self.assertEqual([], [one for one in clients.refusals if one.host != host.name][:3], str(shards))
-
-    def start(self):
-        journal = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
-        tables = {**traffic.tables(), "sharding": SHARDING, "journal": {"directory": journal}}
-        for kind in traffic.COUNTER_TYPES:
-            tables[f"types.{kind}"].update(request_window="1h", standbys=int(kind == "register"))
-        cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=tables, **NODE)
-        self.addCleanup(cluster.close)
-        self.shards = SharedShards(cluster, traffic.SHARDS).start()
-        return cluster, self.shards
-
+class OfCluster(NextReleaseCase):
     def test_forward_half_back_and_forward_again_under_load(self):
         cluster, shards = self.start()
         a, b, c = cluster.hosts
@@ -145,7 +106,7 @@ class OfCluster(UpgradeCase):
         self.is_too_old(b, "the cluster")
 
 
-class Standalone(UpgradeCase):
+class Standalone(NextReleaseCase):
     def host(self):
         return self.enterContext(SampleHost(samples.supported_releases()[-1], APPLICATION))
 

@@ -1,0 +1,190 @@
+"""Goal: a cluster of the previous release upgrades to this build, and loses nothing. Method: three hosts and
+their modules are built from that release's commit. With either journal, they go forward, half back and
+forward again, and raise the version, while clients call them and records flow through a real broker."""
+
+import collections
+import concurrent.futures
+import contextlib
+import json
+import os
+import threading
+import unittest
+
+import previous_release
+from upgrade_case import UpgradeCase  # puts the following on the path
+import requirements
+import topics
+import traffic
+from broker import Broker
+from callers import Callers
+from cluster_hosts import shoal_host
+
+OLD, NEW = str(previous_release.PROGRAM), shoal_host.SHOAL
+NEW_VERSION = str(previous_release.VERSION + 1)
+NEXT_STEP = f"shoal cluster raise-version {NEW_VERSION}"
+NEW_KEYS = {"latency": "10ms", "dead_letter_overflow": "drop"}
+REBUILT = [shoal_host.DURABLE_MODULE, shoal_host.BANK_MODULE, os.environ["SHOAL_METER_MODULE"]]
+FED = [f"fed{number}" for number in range(8)]
+METERS = [str(number) for number in range(3)]
+# The partitions differ from the shards, so hosts forward records and watermarks to each other.
+TOPICS = {"adds": 3, "readings": 1, "alerts": 1, "late": 1}
+TIME = {"time": "timestamp", "lateness": "0s", "idle_after": "never", "dead_letter_topic": "late"}
+
+
+def modules(files):
+    return {"modules": [{"path": str(file)} for file in files]}
+
+
+def application():
+    tables = {**traffic.tables(), **modules(previous_release.MODULES)}
+    tables["types.account"].update(partitioner="murmur2", outputs="exactly_once")
+    tables["types.meter"] = {"durability": "state", "shards": len(METERS), "partitioner": "number"}
+    tables["sources"] = [
+        {"name": "adds", "topics": ["adds"], "type": "account", "message": "add"},
+        {"name": "readings", "topics": ["readings"], "type": "meter", "message": "reading", **TIME},
+    ]
+    return {**tables, "sinks": [{"name": "alerts", "topic": "alerts"}]}
+
+
+class FromPreviousRelease(UpgradeCase):
+    old_program, new_version = OLD, NEW_VERSION
+
+    def setUp(self):
+        self.bootstrap = self.enterContext(Broker()).bootstrap
+        topics.create(self.bootstrap, TOPICS, {"retention.ms": "-1"})
+        self.producer = topics.producer(self.bootstrap)
+        self.readings = []
+
+    @contextlib.contextmanager
+    def records_flow(self):
+        """Afterwards, each record must have changed its account once, and have one output."""
+        ended = threading.Event()
+
+        def feed():
+            rounds = 0
+            while not ended.wait(0.1):
+                for key in FED:
+                    self.producer.produce("adds", '{"by": 1, "then": "alert"}', key)
+                self.assertEqual(0, self.producer.flush(120))
+                rounds += 1
+            return rounds
+
+        def outputs():
+            found = collections.defaultdict(list)
+            for record in topics.read(self.bootstrap, "alerts", isolation="read_committed"):
+                found[record.key.decode()].append(json.loads(record.value)["changes"])
+            return found
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            feeder = pool.submit(feed)
+            try:
+                yield
+            finally:
+                ended.set()
+        count = feeder.result()
+        self.shards.wait(lambda: sum(map(len, outputs().values())) >= count * len(FED), "all outputs arrive")
+        found = outputs()
+        for key in FED:
+            self.assertEqual(list(range(1, count + 1)), found[key], key)
+            self.assertEqual(count, self.clients.look(f"account/{key}")["changes"], key)
+
+    def send_reading(self, text, time_ms):
+        for meter in METERS:
+            self.producer.produce("readings", json.dumps({"text": text}), meter, timestamp=time_ms)
+        self.assertEqual(0, self.producer.flush(120))
+
+    def wait_notes(self, operator, texts):
+        def notes(meter):
+            found = self.shards.anyone().ask("meter", meter, "show")[1].get("notes", [])
+            return [note.split()[1] for note in found if note.startswith(operator)]
+
+        self.shards.wait(lambda: all(notes(one) == texts for one in METERS), f"{operator} reports {texts}")
+
+    def advance_event_time(self):
+        """A reading releases the previous one. All belong to a window that stays open during the upgrade."""
+        self.readings.append(f"L{len(self.readings)}")
+        self.send_reading(self.readings[-1], 1000 * len(self.readings))
+        self.wait_notes("ordered", self.readings[:-1])
+
+    def roll(self, program, *hosts):
+        for host in hosts:
+            self.change(host, program)
+            self.advance_event_time()
+
+    def kill(self, host):
+        self.shards.kill(host)
+        self.clients.run_on(self.shards.running)
+        self.advance_event_time()
+
+    def apply(self, host, tables, code=0):
+        return host.apply({**shoal_host.application_of(self.tables), **tables}, code=code)
+
+    def with_keys(self, keys):
+        return {"types.register": {**self.tables["types.register"], **keys}}
+
+    def large_turn(self, host):
+        def answer():
+            code, body = host.ask("register", "large", "fill", {"bytes": 2_000_000}, self.readings[-1])
+            return code not in (409, 503, 504) and (code, body)
+
+        return self.shards.wait(answer, "the large turn has run")
+
+    def new_features_are_refused(self, host):
+        self.assertIn(NEXT_STEP, host.shoal("why")[1])
+        for key, value in NEW_KEYS.items():
+            self.assertRegex(self.apply(host, self.with_keys({key: value}), code=1), f"{key} .*{NEXT_STEP}")
+        self.assertIn(NEXT_STEP, str(self.large_turn(host)))
+
+    def upgrade(self, journal):
+        tables = {**application(), **journal, "kafka": {"bootstrap_servers": self.bootstrap}}
+        folders = sorted({os.path.dirname(file) for file in (*previous_release.MODULES, *REBUILT)})
+        # A trial keeps the old modules loaded, and with them their rule for late records.
+        node = {"module_directories": folders, "module_trial": "0s"}
+        cluster, shards = self.start(tables, traffic.SHARDS + len(METERS), **node)
+        a, b, c = cluster.hosts
+        with traffic.Traffic(shards) as self.clients, Callers(cluster.hosts) as callers, self.records_flow():
+            self.clients.run_on(shards.running)
+            self.advance_event_time()
+            self.roll(NEW, a, b, c)
+            self.new_features_are_refused(a)
+            self.roll(OLD, c, b)
+            self.raise_version(a, says="member b runs Shoal", code=1)
+            self.assertIn("upgrade Shoal on all hosts", self.apply(a, modules(REBUILT), code=1))
+            self.kill(a)  # the old hosts take over its logs
+            self.kill(b)
+            self.roll(NEW, b, c)
+
+            self.tables.update(modules(REBUILT))
+            self.apply(a, {})
+            self.send_reading("Wrefused", 1)  # behind the watermark, in an open window
+            self.advance_event_time()
+            self.raise_version(b)
+            for host in cluster.hosts:
+                host.wait_equal(int(NEW_VERSION), lambda: host.cluster()["cluster_version"], "the version")
+            self.apply(a, self.with_keys(NEW_KEYS))
+            self.send_reading("Wtaken", 1)
+            self.assertEqual((200, {"sum": 0, "changes": 1}), self.large_turn(a))
+
+            shards.leave(c)
+            self.is_too_old(c, "history")
+            c.program = NEW
+            shards.join()
+            shards.kill_coordinator()
+            self.clients.run_on(shards.running)
+        self.send_reading("tick", 99_000)
+        self.wait_notes("custom", ["".join(self.readings) + "Wtaken"])
+        self.clients.check()
+        for name, count in {**callers.counts, "register/large": 1}.items():
+            self.assertEqual(count, self.clients.look(name)["changes"], name)
+        letters = shards.wait(lambda: topics.read(self.bootstrap, "late"), "the late reading is reported")
+        self.assertIn(NEXT_STEP, letters[0].headers["shoal-error"].decode())
+
+    def test_with_the_file_log(self):
+        self.upgrade({})
+
+    def test_with_the_kafka_log(self):
+        self.upgrade({"journal": {"log": "kafka"}})
+
+
+if __name__ == "__main__":
+    requirements.main_guard(unittest.main, needs=lambda: (requirements.check(), previous_release.build()))
