@@ -76,3 +76,5 @@ install(FILES ${generated}/shoal-config.cmake
               cmake/shoal_add_module.cmake cmake/module_exports.map cmake/pack_bundle.cmake
               cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp cmake/testkit.cpp
         DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} COMPONENT sdk)
+
+add_subdirectory(python)

@@ -120,6 +120,7 @@ LIBRARIES = (
     ("nlohmann/", ("host/*",), None),
     ("msgpack", ("sdk/include/shoal/msgpack_define.hpp", "sdk/include/shoal/detail/msgpack_library.hpp"), 2),
     ("google/protobuf/", ("plugins/registry/codecs/protobuf_files.*",), 2),
+    ("Python.h", ("sdk/python/native/*",), 1),
     ("protozero/", ("host/features/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),
     ("CLI/", ("host/command/*",), None),

@@ -1,0 +1,159 @@
+"""The base of Map, Deque and Windows. A collection is a handle on the rows of its thread's current turn."""
+
+import threading
+from collections.abc import Iterator
+from typing import Any
+
+import msgspec
+
+from ._codec import DECODE_ERRORS
+from ._errors import Status, refused
+from ._row_keys import KeyCodec, decode_parts
+from ._stored import RowCodec, Unknown, split_unknown
+from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, Row, Turn
+
+# Sorts after all keys of a collection.
+END = b"\xff"
+IMMUTABLE = frozenset({int, float, str, bool, bytes, type(None)})
+
+_thread = threading.local()
+
+
+class TurnRows:
+    """A turn's access to its rows. On success, it writes back the values that were changed in place."""
+
+    __slots__ = ("closed", "turn", "values")
+
+    def __init__(self, turn: Turn) -> None:
+        self.turn = turn
+        # By key: the collection, the object that the handler has, its last encoding and its unknown fields.
+        self.values: dict[bytes, tuple[Collection, Any, bytes, Unknown]] = {}
+        # The names of the Windows that this alarm has visited.
+        self.closed: list[str] = []
+
+    def __enter__(self) -> None:
+        _thread.rows = self
+
+    def __exit__(self, failure: object, *_: object) -> None:
+        _thread.rows = None
+        if failure is None:
+            for key, (collection, value, before, unknown) in self.values.items():
+                if collection._codec.check_attributes:
+                    collection._codec.check_attributes(value)
+                if (after := collection._codec.encode(value)) != before:
+                    collection._store(self.turn, key, after, unknown)
+
+
+def current_rows() -> TurnRows:
+    rows: TurnRows | None = getattr(_thread, "rows", None)
+    if rows is None:
+        raise RuntimeError("a collection can be used only in a handler of its entity; a test uses Kit.rows")
+    return rows
+
+
+class Collection:
+    """Keys are whole row keys, which begin with `_prefix`."""
+
+    _kind: str
+
+    def __init__(self, key: object, value: object, name: str | None) -> None:
+        self._key_codec = KeyCodec(key)
+        self._codec = RowCodec(value, f"a value of a {type(self).__name__}")
+        self._name = name or ""
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._name = self._name or name
+        self._prefix = self._name.encode() + b"\0"
+
+    def __bool__(self) -> bool:
+        return self._first() is not None
+
+    def _row_key(self, key: object) -> bytes:
+        return self._prefix + self._key_codec.encode(key)
+
+    def _key_of(self, row: Row) -> Any:
+        return self._key_codec.decode(row[0][len(self._prefix) :])
+
+    def _label(self, key: bytes) -> str:
+        return f"row {str(decode_parts(key[len(self._prefix) :]))[:100]} of '{self._name}'"
+
+    def _seek(self, key: bytes, direction: int = EQUAL) -> Row | None:
+        row = current_rows().turn._row_seek(key, direction)
+        if isinstance(row, tuple):
+            return row if row[0].startswith(self._prefix) else None
+        if row != Status.NOT_FOUND:
+            raise refused(row, f"read '{self._name}'")
+        return None
+
+    def _first(self) -> Row | None:
+        return self._seek(self._prefix, AT_OR_AFTER)
+
+    def _scan(self, start: bytes = b"") -> Iterator[Row]:
+        row = self._seek(start or self._prefix, AT_OR_AFTER)
+        while row:
+            yield row
+            row = self._seek(row[0], AFTER)
+
+    def _scan_backwards(self) -> Iterator[Row]:
+        key = self._prefix + END
+        while row := self._seek(key, BEFORE):
+            yield row
+            key = row[0]
+
+    def _value_of(self, row: Row) -> Any:
+        key, stored = row
+        values = current_rows().values
+        if key in values:
+            return values[key][1]
+        try:
+            value, encoded, unknown = self._codec.decode(stored)
+        except DECODE_ERRORS as error:
+            advice = "load a module that can read it, or erase the row"
+            raise ValueError(f"{self._label(key)} cannot be decoded: {error}; {advice}") from None
+        if type(value) not in IMMUTABLE:
+            values[key] = self, value, encoded, unknown
+        return value
+
+    def _put(self, key: bytes, value: object) -> None:
+        rows = current_rows()
+        former = rows.values.get(key)
+        # Assigning the object that was read is an update, which keeps its unknown fields.
+        unknown = former[3] if former and former[1] is value else {}
+        encoded = self._codec.encode(value)
+        self._store(rows.turn, key, encoded, unknown)
+        if former or type(value) not in IMMUTABLE:
+            rows.values[key] = self, value, encoded, unknown
+
+    def _store(self, turn: Turn, key: bytes, encoded: bytes, unknown: Unknown) -> None:
+        try:
+            stored = self._codec.checked(encoded, unknown)
+        except DECODE_ERRORS as error:
+            raise TypeError(f"{self._label(key)} could not be loaded again: {error}") from None
+        if status := turn._row_put(key, stored):
+            reason = "its key exceeds 1,024 bytes, or the turn exceeds journal.turn_size_max"
+            raise refused(status, f"write {self._label(key)}", too_large=reason)
+
+    def _erase(self, key: bytes) -> bool:
+        rows = current_rows()
+        status = rows.turn._row_erase(key)
+        if status and status != Status.NOT_FOUND:
+            reason = "the turn exceeds journal.turn_size_max"
+            raise refused(status, f"erase {self._label(key)}", too_large=reason)
+        rows.values.pop(key, None)
+        return not status
+
+    def _erase_all(self) -> None:
+        for key, _ in self._scan():
+            self._erase(key)
+
+    def _edit(self, key: bytes, json: bytes | None) -> None:
+        """Replace or erase a row for an operator."""
+        if json is None:
+            self._erase(key)
+            return
+        row = self._seek(key)
+        try:
+            unknown = split_unknown(self._codec.info, row and msgspec.msgpack.decode(row[1]))
+        except DECODE_ERRORS:
+            unknown = {}  # an undecodable row is replaced entirely
+        self._store(current_rows().turn, key, msgspec.msgpack.encode(msgspec.json.decode(json)), unknown)

@@ -1,0 +1,94 @@
+"""The base class and the decorators with which a module declares its entity types."""
+
+import functools
+import inspect
+import re
+from collections.abc import Callable
+from typing import Any, ClassVar, TypeVar, overload
+
+import msgspec
+
+F = TypeVar("F", bound=Callable[..., object])
+
+
+@overload
+def handler(method: F, /) -> F: ...
+@overload
+def handler(*, name: str) -> Callable[[F], F]: ...
+def handler(method: F | None = None, /, *, name: str | None = None) -> F | Callable[[F], F]:
+    """Mark a method `(self, ctx[, body])` as the handler of the message with its name, or with `name`.
+
+    The body is decoded from JSON into its annotation. `bytes` gets it undecoded, and `Body | None` also
+    accepts a Kafka tombstone. A result other than None is the reply, if the message is an ask.
+    """
+
+    def mark(method: F) -> F:
+        vars(method).update(_role="handler", _message=name or method.__name__)
+        return method
+
+    return mark(method) if method else mark
+
+
+def on_reply(method: F) -> F:
+    """Mark a method `(self, ctx, reply[, data])` as a continuation for `Context.ask`.
+
+    A failed ask fails this turn, unless `reply` is annotated as `Reply | shoal.AskError`. Pending asks refer
+    to the method by its name.
+    """
+    vars(method)["_role"] = "on_reply"
+    return method
+
+
+def on_reminder(method: F) -> F:
+    """Mark a method `(self, ctx[, data])` for `Context.remind`. Stored reminders refer to it by its name."""
+    vars(method)["_role"] = "on_reminder"
+    return method
+
+
+def members(cls: type) -> dict[str, Any]:
+    """Return the attributes of a class and its bases, in the order of their declaration."""
+    return {name: value for base in reversed(cls.__mro__) for name, value in vars(base).items()}
+
+
+def marked(cls: type, role: str) -> dict[str, Any]:
+    functions = {name: value for name, value in members(cls).items() if inspect.isfunction(value)}
+    return {name: function for name, function in functions.items() if vars(function).get("_role") == role}
+
+
+def _alias(method: Any) -> Any:
+    return functools.wraps(method)(lambda *arguments, **keywords: method(*arguments, **keywords))
+
+
+class EntityMeta(msgspec.StructMeta):
+    def __new__(cls, title: str, bases: tuple[type, ...], body: dict[str, Any], /, **options: Any) -> Any:
+        words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", "-", title)
+        body["__type_name__"] = options.pop("name", words.lower())
+        for option in options.keys() & {"blocking", "settings", "removed"}:
+            body[f"__{option}__"] = options.pop(option)
+        made = super().__new__(cls, title, bases, body, **options)
+        for name in made.__struct_fields__:
+            if inspect.isfunction(body.get(name)):
+                raise TypeError(f"{title}.{name} is both a field and a method: rename one of them")
+        # A handler is also the address of its message, so each subclass needs its own function.
+        for name, inherited in marked(made, "handler").items():
+            method = body.get(name) or _alias(inherited)
+            method._address = body["__type_name__"], method._message
+            setattr(made, name, method)
+        return made
+
+
+class Entity(msgspec.Struct, metaclass=EntityMeta):
+    """The base of an entity type. Its annotated fields are the state, and each needs a default.
+
+    Each turn gets a new object, which is decoded from the state. The turn takes effect only if the handler
+    returns, and all fields still match their types. These class keywords are optional:
+
+    - `name`: the type's name. By default, the class `CardHolder` is the type `card-holder`.
+    - `settings`: a dataclass into which `[types.NAME.config]` is decoded, for `Context.settings`.
+    - `blocking`: if true, turns run in a thread pool and may wait for I/O. Such a type cannot be durable.
+    - `removed`: a list of former fields, which are dropped from stored states instead of being preserved.
+    """
+
+    __type_name__: ClassVar[str]
+    __blocking__: ClassVar[bool] = False
+    __settings__: ClassVar[Any] = dict[str, Any]

@@ -1,0 +1,260 @@
+"""The functions through which the bridge and the testkit run an entity type. They raise if they fail."""
+
+import contextlib
+import re
+from collections.abc import Callable, Iterator
+from types import ModuleType
+from typing import Any
+
+import msgspec
+
+from ._codec import DECODE_ERRORS, decode_text, encode, encode_body, encode_id, prepare_type, to_ms
+from ._collection import Collection, TurnRows
+from ._entity import Entity, marked, members
+from ._errors import AskError, DecodeError, Status, refused
+from ._method import Method, Parameter
+from ._row_keys import decode_parts
+from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
+from ._turn import BYTES, JSON, Turn
+from ._windows import Windows
+
+# Takes the turn, the state or None for a new entity, and the input. Returns the new state.
+TurnFunction = Callable[[Turn, bytes | None, Any], bytes]
+# Indexes into `EntityType.turns`.
+REPLY_TURN, REMINDER_TURN, ALARM_TURN, SET_ROW_TURN, FIRST_MESSAGE_TURN = range(5)
+# The ABI's flags of types and messages.
+ROWS, JUDGES_LATENESS = 1, 2
+ACCEPTS_NULL, NAMES_ENTITY, HAS_TIME = 1, 2, 4
+
+NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.-]{0,63}")
+
+
+def entity_types(module: ModuleType) -> list["EntityType"]:
+    """Return the types of the public entity classes with handlers that a module defines or imports."""
+    classes = [one for one in vars(module).values() if isinstance(one, type) and issubclass(one, Entity)]
+    public = [one for one in classes if not one.__name__.startswith("_") and marked(one, "handler")]
+    if not public:
+        raise TypeError(f"{module.__name__} has no subclass of shoal.Entity with a @shoal.handler")
+    return [EntityType(cls) for cls in dict.fromkeys(public)]
+
+
+def decode_settings(json: bytes, annotation: Any, table: str) -> Any:
+    data = msgspec.json.decode(json)
+    with undecodable(f"{table}: "):
+        for path in split_unknown(prepare_type(annotation, "a setting"), data):
+            raise ValueError(f"there is no setting '{'.'.join(path)}'")
+        return msgspec.convert(data, annotation, str_keys=True)
+
+
+@contextlib.contextmanager
+def undecodable(prefix: str = "") -> Iterator[None]:
+    try:
+        yield
+    except (*DECODE_ERRORS, TypeError, ValueError, OverflowError) as error:
+        raise DecodeError(f"{prefix}{error}") from None
+
+
+class EntityType:
+    def __init__(self, cls: type[Entity]) -> None:
+        self.cls = cls
+        self.name = cls.__type_name__
+        self._check_fields()
+        self.codec = StateCodec(cls)
+        try:
+            self.codec.check(self.initial_state())
+        except DECODE_ERRORS as error:
+            raise _unloadable(f"the defaults of {cls.__name__}", error) from None
+        handlers = marked(cls, "handler").values()
+        collections = [one for one in members(cls).values() if isinstance(one, Collection)]
+        for names in ([one._message for one in handlers], [one._name for one in collections]):
+            for name in names:
+                if names.count(name) > 1 or not NAME.fullmatch(name):
+                    raise TypeError(f"'{name}' in {cls.__name__} must be unique, and match {NAME.pattern}")
+        self.messages: dict[str, Method] = {one._message: Method(one, "handler") for one in handlers}
+        self._bodies = [(name, method.optional) for name, method in self.messages.items()]
+        self.collections = {one._name: one for one in collections}
+        self.windows = [one for one in collections if isinstance(one, Windows)]
+        for windows in self.windows:
+            if not windows._callback:
+                raise TypeError(f"{cls.__name__} needs a method with @{windows._name}.closed")
+            Method(getattr(cls, windows._callback), "closed")
+        self.continuations = {
+            (role, function.__name__): Method(function, role)
+            for role in ("on_reply", "on_reminder")
+            for function in marked(cls, role).values()
+        }
+        self._numbered = {(role, method.number): method for (role, _), method in self.continuations.items()}
+        self.turns = (
+            self._turn(self._on_reply, f"an @on_reply method of {cls.__name__}"),
+            self._turn(self._on_reminder, f"an @on_reminder method of {cls.__name__}"),
+            self._turn(self._on_alarm, f"a closed window of {cls.__name__}"),
+            self._set_row,
+            *(self._handler_turn(method) for method in self.messages.values()),
+        )
+
+    def declaration(self) -> tuple[object, ...]:
+        """Return the ABI's name, execution and flags, whether each hook exists, and the messages."""
+        messages = []
+        for name, body in self._bodies:
+            flags = 0
+            if body:
+                flags = ACCEPTS_NULL * body.accepts_none
+                flags |= NAMES_ENTITY * body.has_method("entity_id") | HAS_TIME * body.has_method(
+                    "event_time"
+                )
+            messages.append((name, flags, BYTES if body and body.is_raw else JSON))
+        roles = {role for role, _ in self.continuations}
+        hooks = "on_reply" in roles, "on_reminder" in roles, bool(self.windows)
+        flags = JUDGES_LATENESS | ROWS * bool(self.collections)
+        return self.name, bool(self.cls.__blocking__), flags, *hooks, messages
+
+    def context_class(self, base: type, config: bytes) -> type:
+        settings = decode_settings(config, self.cls.__settings__, f"types.{self.name}.config")
+        body = {"__slots__": (), "settings": settings, "_continuations": self.continuations}
+        return type("Context", (base,), body)
+
+    def initial_state(self) -> bytes:
+        return encode(self.cls())
+
+    def load(self, version: int, stored: bytes) -> bytes:
+        try:
+            if version != 1:
+                raise msgspec.DecodeError(f"it has version {version}, and Python reads only version 1")
+            return self.codec.load(stored)
+        except DECODE_ERRORS as error:
+            raise DecodeError(f"an entity of type '{self.name}' cannot load its state: {error}") from None
+
+    def time_and_id(self, index: int, body: bytes, wants_time: bool, wants_id: bool) -> tuple[int, bytes]:
+        name, parameter = self._bodies[index]
+        try:
+            message = parameter.decode(body) if parameter else None
+        except DECODE_ERRORS as error:
+            raise DecodeError(f"message '{name}': {error}") from None
+        time = message.event_time() if wants_time and message is not None else None
+        id = message.entity_id() if wants_id and message is not None else None
+        return -1 if time is None else to_ms(time), b"" if id is None else encode_id(id)
+
+    # Inspection and repair by an operator.
+
+    def parse(self, json: bytes, former: bytes | None) -> bytes:
+        with undecodable():
+            preserved = self.codec.unknown_in(former or b"{}")
+            given = self.codec.unknown_in(json)
+            refuse_unknown({path: None for path in given if path not in preserved})
+            return self.codec.preserve(encode(self.codec.decode(json)), preserved | given)
+
+    def describe_row(self, key: bytes, value: bytes | None) -> bytes:
+        name, _, rest = key.partition(b"\0")
+        shown: dict[str, object] = {"map": name.decode(errors="replace"), "key": None, "value": None}
+        try:
+            parts = decode_parts(rest)
+            parts = [encode_id(one).decode(errors="replace") if type(one) is str else one for one in parts]
+            shown["key"] = parts[0] if len(parts) == 1 else parts
+            shown["value"] = self._collection(name)._codec.decode(value or b"")[0]
+        except (*DECODE_ERRORS, ValueError) as error:
+            shown["error"] = str(error)
+        return encode(shown)
+
+    def parse_row_key(self, name: bytes, json: bytes) -> bytes:
+        with undecodable():
+            return self._collection(name)._row_key(msgspec.json.decode(json))
+
+    def _set_row(self, turn: Turn, _: bytes | None, row: tuple[bytes, bytes | None]) -> bytes:
+        with undecodable(), TurnRows(turn):
+            self._collection(row[0].partition(b"\0")[0])._edit(*row)
+        return b""
+
+    def _collection(self, name: bytes) -> Collection:
+        if decode_text(name) not in self.collections:
+            raise ValueError(f"the type has no such collection, only: {', '.join(self.collections)}")
+        return self.collections[decode_text(name)]
+
+    # Turns.
+
+    def _check_fields(self) -> None:
+        for field in msgspec.structs.fields(self.cls):
+            subject = f"{self.cls.__name__}.{field.name}"
+            if field.required:
+                raise TypeError(f"{subject} needs a default, with which a new entity starts")
+            if isinstance(field.default, Collection):
+                raise TypeError(f"{subject} is a collection, not a field: remove its annotation")
+
+    def _handler_turn(self, method: Method) -> TurnFunction:
+        function = method.function
+        if method.optional:
+            return self._turn(function, method.place, method.optional)
+        return self._turn(lambda entity, turn, _: function(entity, turn), method.place)
+
+    def _turn(self, function: Any, place: str, body: Parameter | None = None) -> TurnFunction:
+        """Return the hot path, in which every call of a Python function is measurable."""
+        cls, codec, decode, check = self.cls, self.codec, self.codec.decode, self.codec.check
+        run = _with_rows(function) if self.collections else function
+
+        def run_turn(turn: Turn, state: bytes | None, input: Any) -> bytes:
+            if body is not None:
+                try:
+                    input = body.decode_present(input) if input else body.decode(input)
+                except DECODE_ERRORS as error:
+                    raise DecodeError(f"message '{function._message}': {error}") from None
+            entity = cls() if state is None else decode(state)
+            reply = run(entity, turn, input)
+            if reply is not None and turn._expects_reply() and (status := turn._reply(*encode_body(reply))):
+                raise refused(status, f"send the reply of {place}", too_large="it exceeds 1 MiB")
+            try:
+                # msgspec encodes whatever a field holds, so only decoding shows that it has the wrong type.
+                if (after := encode(entity)) != state:
+                    check(after)
+                if codec.check_attributes:
+                    codec.check_attributes(entity)
+            except (*DECODE_ERRORS, TypeError, ValueError) as error:
+                raise _unloadable(place, error) from None
+            if state is not None and state[0] == PRESERVED:
+                return codec.preserve(after, codec.unknown_in(state))
+            return after
+
+        return run_turn
+
+    def _continuation(self, role: str, number: int, subject: str) -> Method:
+        if method := self._numbered.get((role, number)):
+            return method
+        raise LookupError(
+            f"{subject} is for a @shoal.{role} method that {self.cls.__name__} no longer has: "
+            "if it was renamed or removed, restore it under its former name"
+        )
+
+    def _on_reply(self, entity: Entity, turn: Turn, input: tuple[int, bytes, int, bytes | None]) -> None:
+        number, payload, status, body = input
+        method = self._continuation("on_reply", number, "a reply")
+        if status in (Status.OK, Status.NO_REPLY):
+            try:
+                reply = method.parameters[0].decode(body if status == Status.OK else b"null")
+            except DECODE_ERRORS as error:
+                reply = AskError("undecodable", f"the reply does not match {method.place}: {error}")
+        else:
+            reply = AskError(Status(status).name.lower(), (body or b"").decode(errors="replace"))
+        if isinstance(reply, AskError) and not method.parameters[0].accepts_error:
+            advice = f"to handle this, add `| shoal.AskError` to the reply's annotation in {method.place}"
+            raise AskError(reply.status, f"{reply.reason}; {advice}")
+        method.resume(payload, entity, turn, reply)
+
+    def _on_reminder(self, entity: Entity, turn: Turn, input: tuple[int, bytes, bytes]) -> None:
+        number, payload, name = input
+        method = self._continuation("on_reminder", number, f"the reminder '{decode_text(name)}'")
+        method.resume(payload, entity, turn)
+
+    def _on_alarm(self, entity: Entity, turn: Turn, _: None) -> None:
+        for windows in self.windows:
+            windows._close_due(entity, turn)
+
+
+def _with_rows(function: Any) -> Callable[[Entity, Turn, object], object]:
+    def run(entity: Entity, turn: Turn, input: object) -> object:
+        with TurnRows(turn):
+            return function(entity, turn, input)
+
+    return run
+
+
+def _unloadable(origin: str, error: Exception) -> TypeError:
+    hint = " (JSON has null for NaN and infinity)" if "`float`, got `null`" in str(error) else ""
+    return TypeError(f"the state from {origin} could not be loaded again: {error}{hint}")

@@ -1,0 +1,97 @@
+"""A marked method of an entity type, with the decoders of its parameters."""
+
+import functools
+import inspect
+import operator
+import os
+import types
+import typing
+from collections.abc import Callable
+from typing import Any
+
+import msgspec
+
+from ._codec import DECODE_ERRORS, encode, prepare_type
+from ._errors import AskError
+
+# The parameters after `ctx`, and how many of them are required.
+SIGNATURES = {
+    "handler": (["body"], 0),
+    "on_reply": (["reply", "data"], 1),
+    "on_reminder": (["data"], 0),
+    "closed": (["window", "value"], 2),
+}
+
+
+def crc32c(name: str) -> int:
+    """Return the number that `shoal::event_number` gives a name in C++."""
+    crc = 0xFFFFFFFF
+    for byte in name.encode():
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
+    return crc ^ 0xFFFFFFFF
+
+
+class Parameter:
+    def __init__(self, hint: Any, user: str) -> None:
+        is_union = typing.get_origin(hint) in (typing.Union, types.UnionType)
+        options = typing.get_args(hint) if is_union else (hint,)
+        self.accepts_error = AskError in options
+        self.accepts_none = types.NoneType in options
+        self.annotation = functools.reduce(operator.or_, [one for one in options if one is not AskError])
+        self.classes = [one for one in options if one not in (AskError, types.NoneType)]
+        self.is_raw = self.classes == [bytes]
+        prepare_type(self.annotation, user)
+        self.decode_present: Callable[[bytes], Any] = (
+            bytes if self.is_raw else msgspec.json.Decoder(self.annotation).decode
+        )
+
+    def decode(self, body: bytes | None) -> Any:
+        if body or (self.is_raw and body is not None):
+            return self.decode_present(body)
+        if self.accepts_none or self.annotation is Any:
+            return None
+        # A message without required fields may omit its body.
+        return b"" if self.is_raw else self.decode_present(b"{}")
+
+    def has_method(self, name: str) -> bool:
+        return bool(self.classes) and all(inspect.isfunction(getattr(one, name, 0)) for one in self.classes)
+
+
+class Method:
+    def __init__(self, function: Any, role: str) -> None:
+        self.function = function
+        self.name: str = function.__name__
+        self.number = crc32c(self.name)
+        code = inspect.unwrap(function).__code__
+        self.place = f"{function.__qualname__} ({os.path.basename(code.co_filename)}:{code.co_firstlineno})"
+        if code.co_flags & (inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR):
+            raise TypeError(
+                f"{self.place} is async or a generator, but a turn cannot be suspended: "
+                "use ctx.ask(..., then=...), or a blocking type"
+            )
+        names = list(inspect.signature(function).parameters)
+        allowed, required = SIGNATURES[role]
+        if not required <= len(names) - 2 <= len(allowed):
+            raise TypeError(f"{self.place} must have the parameters (self, ctx, {', '.join(allowed)})")
+        hints = typing.get_type_hints(function, include_extras=True)
+        self.parameters = [Parameter(hints.get(name, Any), f"`{name}` of {self.place}") for name in names[2:]]
+        self.optional = self.parameters[-1] if len(self.parameters) > required else None
+        self.result = hints.get("return", Any)
+
+    def payload(self, data: object) -> bytes:
+        """Encode a continuation's data. Raises TypeError now if the later turn could not decode it."""
+        if self.optional is None:
+            if data is not None:
+                raise TypeError(f"{self.place} has no parameter for `data`")
+            return b""
+        payload = data if isinstance(data, bytes) and self.optional.is_raw else encode(data)
+        try:
+            self.optional.decode(payload)
+        except DECODE_ERRORS as error:
+            raise TypeError(f"`data` does not match {self.place}: {error}") from None
+        return payload
+
+    def resume(self, payload: bytes | None, *arguments: object) -> None:
+        self.function(*arguments, *([self.optional.decode(payload)] if self.optional else []))

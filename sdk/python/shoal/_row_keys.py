@@ -1,0 +1,65 @@
+"""The order-preserving encoding of row keys, which sdk/ABI.md specifies."""
+
+import operator
+import typing
+from datetime import datetime
+from typing import Any
+
+from ._codec import decode_text, encode_id, from_ms, to_ms
+
+TEXT_TAG, ZERO_TAG = 0x02, 0x20
+
+
+def encode_integer(number: int) -> bytes:
+    if not -(2**63) <= number < 2**64:
+        raise OverflowError("an integer in a key must fit into 64 bits")
+    size = ((number if number >= 0 else ~number).bit_length() + 7) // 8
+    tag = ZERO_TAG + size if number >= 0 else ZERO_TAG - 1 - size
+    return (tag << 8 * size | number % (1 << 8 * size)).to_bytes(size + 1)
+
+
+def encode_part(kind: type, part: Any) -> bytes:
+    if kind is not str:
+        return encode_integer(to_ms(part) if kind is datetime else operator.index(part))
+    if not isinstance(part, str):
+        raise TypeError(f"the key must be a str, not {type(part).__name__}")
+    return b"%c%b\0" % (TEXT_TAG, encode_id(part).replace(b"\1", b"\1\2").replace(b"\0", b"\1\1"))
+
+
+def decode_parts(data: bytes) -> list[Any]:
+    """Return the strings and integers of a key of any type. Raises ValueError."""
+    parts: list[Any] = []
+    while data:
+        tag = data[0]
+        if tag == TEXT_TAG:
+            size = data.index(0)
+            parts.append(decode_text(data[1:size].replace(b"\1\1", b"\0").replace(b"\1\2", b"\1")))
+        else:
+            size = tag - ZERO_TAG if tag >= ZERO_TAG else ZERO_TAG - 1 - tag
+            if size > 8 or size >= len(data):
+                raise ValueError("the row's key is malformed")
+            parts.append(int.from_bytes(data[1 : size + 1]) - ((tag < ZERO_TAG) << 8 * size))
+        data = data[size + 1 :]
+    return parts
+
+
+class KeyCodec:
+    def __init__(self, annotation: Any) -> None:
+        self.is_tuple = typing.get_origin(annotation) is tuple
+        self.kinds = typing.get_args(annotation) if self.is_tuple else (annotation,)
+        if not self.kinds or not set(self.kinds) <= {int, str, datetime}:
+            raise TypeError(f"a key is an int, a str, a datetime or a tuple of these, not {annotation}")
+
+    def encode(self, key: Any) -> bytes:
+        if not self.is_tuple:
+            return encode_part(self.kinds[0], key)
+        if not isinstance(key, tuple | list) or len(key) != len(self.kinds):
+            raise TypeError(f"the key must be a tuple of {len(self.kinds)} parts")
+        return b"".join(map(encode_part, self.kinds, key))
+
+    def decode(self, data: bytes) -> Any:
+        parts = decode_parts(data)
+        if [isinstance(part, str) for part in parts] != [kind is str for kind in self.kinds]:
+            raise ValueError("a stored key does not match the collection's key type")
+        key = [from_ms(part) if self.kinds[at] is datetime else part for at, part in enumerate(parts)]
+        return tuple(key) if self.is_tuple else key[0]

@@ -1,0 +1,106 @@
+"""The documents of the factories `shoal.schema/1` and `shoal.stored-shapes/1`, which sdk/ABI.md specifies."""
+
+from datetime import datetime
+from types import NoneType
+from typing import Any
+
+import msgspec
+from msgspec import inspect
+
+from ._codec import encode, is_optional
+from ._entity_type import EntityType
+from ._stored import STRUCTS, removed_fields
+
+INTEGER = {"kind": "integer", "min": -(2**63), "max": 2**63 - 1}
+KEY_SHAPES: dict[type, Any] = {int: INTEGER, str: {"kind": "string"}, datetime: INTEGER | {"unit": "1/1000"}}
+KINDS: dict[type, str] = {
+    inspect.AnyType: "any",
+    inspect.CustomType: "any",
+    inspect.BoolType: "boolean",
+    inspect.FloatType: "double",
+    inspect.StrType: "string",
+    inspect.DateTimeType: "time",
+}
+
+
+def message_schemas(types: list[EntityType]) -> bytes:
+    described: dict[str, dict[str, dict[str, Any]]] = {one.name: {} for one in types}
+    wanted = []
+    for one in types:
+        for name, method in one.messages.items():
+            entry = described[one.name][name] = {"reply": False} if method.result is NoneType else {}
+            if method.result not in (NoneType, Any, bytes):
+                wanted.append((entry, "reply", method.result))
+            wanted.append((entry, "body", method.optional.annotation if method.optional else dict))
+    schemas, definitions = msgspec.json.schema_components(
+        [annotation for _, _, annotation in wanted], schema_hook=lambda cls: {"title": cls.__name__}
+    )
+    for (entry, part, _), schema in zip(wanted, schemas, strict=True):
+        entry[part] = schema
+    return encode({"types": described, "$defs": definitions})
+
+
+def stored_shapes(types: list[EntityType]) -> bytes:
+    table = ShapeTable()
+    collections = []
+    for one in types:
+        state = table.index(one.codec.info)
+        collections.append({"type": one.name, "name": "", "kind": "version 1", "key": [], "value": state})
+        for name, rows in one.collections.items():
+            key = [table.add(KEY_SHAPES[kind]) for kind in rows._key_codec.kinds]
+            value = table.index(rows._codec.info)
+            collections.append(dict(type=one.name, name=name, kind=rows._kind, key=key, value=value))
+    return encode({"collections": collections, "shapes": table.shapes})
+
+
+class ShapeTable:
+    def __init__(self) -> None:
+        self.shapes: list[dict[str, Any]] = []
+        self._indexes: dict[int, int] = {}
+
+    def add(self, shape: dict[str, Any]) -> int:
+        self.shapes.append({"min": 0, "max": 0, "members": [], "removed": []} | shape)
+        return len(self.shapes) - 1
+
+    def index(self, info: inspect.Type) -> int:
+        if id(info) not in self._indexes:
+            # The index is assigned first, because a struct may contain itself.
+            self._indexes[id(info)] = index = self.add({})
+            self.shapes[index].update(self._shape(info))
+        return self._indexes[id(info)]
+
+    def _member(self, name: object, info: inspect.Type, *, required: bool = False) -> dict[str, Any]:
+        return {"name": str(name), "required": required and not is_optional(info), "shape": self.index(info)}
+
+    def _shape(self, info: inspect.Type) -> dict[str, Any]:
+        match info:
+            case inspect.Metadata():
+                return self._shape(info.type)
+            case inspect.IntType():
+                bounds = {"min": info.ge, "max": info.le}
+                return INTEGER | {name: bound for name, bound in bounds.items() if bound is not None}
+            case inspect.EnumType() | inspect.LiteralType():
+                values = [one.value for one in info.cls] if hasattr(info, "cls") else info.values
+                return {"kind": "enum", "members": [{"name": str(one), "required": False} for one in values]}
+            case inspect.UnionType():
+                options = [one for one in info.types if not isinstance(one, inspect.NoneType)]
+                members = [self._member(getattr(one, "tag", 0) or type(one).__name__, one) for one in options]
+                # Unlike a C++ variant, a union is not wrapped in an object.
+                shape = {"kind": "union", "members": members}
+                if not info.includes_none:
+                    return shape
+                element = self.index(options[0]) if len(options) == 1 else self.add(shape)
+                return {"kind": "optional", "element": element}
+            case inspect.CollectionType():
+                return {"kind": "list", "element": self.index(info.item_type)}
+            case inspect.DictType():
+                key, element = self.index(info.key_type), self.index(info.value_type)
+                return {"kind": "dictionary", "key": key, "element": element}
+            case inspect.TupleType():
+                return {"kind": "tuple", "members": [self._member("", one) for one in info.item_types]}
+            case inspect.NamedTupleType() | inspect.StructType(array_like=True):
+                return {"kind": "tuple", "members": [self._member("", one.type) for one in info.fields]}
+        if isinstance(info, STRUCTS):
+            members = [self._member(one.encode_name, one.type, required=one.required) for one in info.fields]
+            return {"kind": "object", "members": members, "removed": removed_fields(info.cls)}
+        return {"kind": KINDS.get(type(info), type(info).__name__)}

@@ -1,0 +1,133 @@
+"""The testkit's implementation of a turn, which buffers its effects as a host does."""
+
+import bisect
+from collections.abc import Container
+from dataclasses import dataclass, field
+from typing import Any
+
+from ._context import Context
+from ._errors import Status
+from ._turn import AFTER, BEFORE, EQUAL, Ask, Headers, RawRecord, Row
+
+KEY_BYTES_MAX = 1024
+
+
+@dataclass
+class Stored:
+    """All that a host stores for an entity."""
+
+    state: bytes | None = None
+    rows: list[Row] = field(default_factory=list)  # sorted
+    # By name: the due time and interval in ms, and the continuation's id and payload.
+    reminders: dict[str, tuple[int, int, int, bytes]] = field(default_factory=dict)
+    alarm_ms: int | None = None
+
+    def copy(self) -> "Stored":
+        return Stored(self.state, self.rows.copy(), self.reminders.copy(), self.alarm_ms)
+
+
+@dataclass
+class Input:
+    type_name: str
+    id: bytes
+    turn: str | int  # a message's name, or the index of another kind of turn
+    content: Any = None
+    time_ms: int = -1
+    watermark_ms: int = -1  # also set in a reply's turn, which is not timed but sends timed tells
+    is_timed: bool = False
+    record: RawRecord | None = None
+    expects_reply: bool = False
+    reply_to: "Input | None" = None
+
+
+class SimulatedTurn(Context[Any]):
+    def __init__(self, input: Input, stored: Stored, now_ms: int, addresses: Container[str]) -> None:
+        self.input, self.stored, self.now_ms, self.addresses = input, stored, now_ms, addresses
+        self.has_ended = self.is_erased = self.is_accepted = False
+        self.reply: tuple[int, bytes | None] | None = None
+        self.emits: list[tuple[str, bytes | None, int, bytes | None]] = []
+        self.messages: list[tuple[Input, tuple[Ask, ...]]] = []
+        self.rejections: list[str] = []
+
+    def _ok(self) -> int:
+        if self.has_ended:
+            raise RuntimeError("ctx is valid only during its turn")
+        return Status.OK
+
+    def _times(self) -> tuple[int, int, int]:
+        self._ok()
+        return self.now_ms * 1000, self.input.time_ms, self.input.watermark_ms if self.input.is_timed else -1
+
+    def _id(self) -> bytes:
+        self._ok()
+        return self.input.id
+
+    def _expects_reply(self) -> bool:
+        return self.input.expects_reply
+
+    def _request_id(self) -> bytes | None:
+        return None
+
+    def _record(self) -> RawRecord | None:
+        return self.input.record
+
+    def _reply(self, codec: int, body: bytes | None) -> int:
+        self.reply = codec, body
+        return self._ok()
+
+    def _emit(self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers) -> int:
+        self.emits.append((sink, key, codec, body))
+        return self._ok()
+
+    def _send(self, to: str, name: str, id: bytes, codec: int, body: bytes | None, *ask: Ask) -> int:
+        if not 1 <= len(id) <= KEY_BYTES_MAX:
+            return Status.INVALID_ARGUMENT
+        if f"{to}.{name}" not in self.addresses:
+            return Status.NOT_FOUND
+        self.messages.append((Input(to, id, name, body, self.input.time_ms), ask))
+        return self._ok()
+
+    def _set_reminder(self, name: str, due_ms: int, interval_ms: int, then: int, payload: bytes) -> int:
+        self.stored.reminders[name] = due_ms, interval_ms, then, payload
+        return self._ok()
+
+    def _cancel_reminder(self, name: str) -> int:
+        self.stored.reminders.pop(name, None)
+        return self._ok()
+
+    def _dead_letter(self, reason: str) -> int:
+        if not isinstance(self.input.turn, str):
+            return Status.WRONG_PHASE
+        self.rejections.append(reason)
+        return self._ok()
+
+    def _erase(self) -> int:
+        self.is_erased = True
+        return self._ok()
+
+    def _set_alarm(self, time_ms: int) -> int:
+        if self.stored.alarm_ms is None or time_ms < self.stored.alarm_ms:
+            self.stored.alarm_ms = time_ms
+        return Status.OK
+
+    def _accept(self) -> None:
+        self.is_accepted = True
+
+    def _row_seek(self, key: bytes, direction: int) -> Row | int:
+        rows = self.stored.rows
+        at = bisect.bisect_left(rows, (key + b"\0" * (direction == AFTER),)) - (direction == BEFORE)
+        is_found = 0 <= at < len(rows) and (direction != EQUAL or rows[at][0] == key)
+        return rows[at] if is_found else Status.NOT_FOUND
+
+    def _row_put(self, key: bytes, value: bytes) -> int:
+        if len(key) > KEY_BYTES_MAX:
+            return Status.TOO_LARGE
+        self._row_erase(key)
+        bisect.insort(self.stored.rows, (key, value))
+        return Status.OK
+
+    def _row_erase(self, key: bytes) -> int:
+        if self._row_seek(key, EQUAL) == Status.NOT_FOUND:
+            return Status.NOT_FOUND
+        del self.stored.rows[bisect.bisect_left(self.stored.rows, (key,))]
+        return Status.OK

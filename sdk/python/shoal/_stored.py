@@ -1,0 +1,187 @@
+"""The codecs of states and rows, which never drop a field that another version of the module has stored.
+
+msgspec skips unknown fields, so they are split off before decoding, and merged back after encoding. As in
+C++, that is impossible inside a container, whose elements have no stable path.
+"""
+
+import typing
+from collections.abc import Callable
+from typing import Any
+
+import msgspec
+from msgspec import inspect
+
+from ._codec import DECODE_ERRORS, encode, from_numpy, inner_types, is_optional, nested_types, prepare_type
+
+STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
+# The first byte, a space, of a state that has unknown fields. The bridge does not save it.
+PRESERVED = 0x20
+
+Path = tuple[str, ...]
+Unknown = dict[Path, Any]
+
+
+def removed_fields(cls: type) -> list[str]:
+    return list(getattr(cls, "__removed__", ()))
+
+
+def split_unknown(info: inspect.Type, data: Any, path: Path = ()) -> Unknown:
+    """Remove and return the fields of `data` that its type lacks, and add missing optional ones as None."""
+    unknown: Unknown = {}
+    elements: list[tuple[inspect.Type, Any]] = []
+    if isinstance(info, inspect.Metadata):
+        return split_unknown(info.type, data, path)
+    if isinstance(info, inspect.UnionType):
+        if len(info.types) == 2 and info.includes_none:
+            return split_unknown(info.types[0], data, path) | split_unknown(info.types[1], data, path)
+        elements = [(one, data) for one in info.types]
+    elif isinstance(data, dict) and isinstance(info, STRUCTS):
+        tag_field, tag = getattr(info, "tag_field", None), getattr(info, "tag", None)
+        if data.get(tag_field, tag) != tag:
+            return {}
+        known = {tag_field, *(field.encode_name for field in info.fields)}
+        for name in removed_fields(info.cls):
+            data.pop(name, None)
+        unknown = {(*path, name): data.pop(name) for name in list(data) if name not in known}
+        for field in info.fields:
+            if field.required and is_optional(field.type):
+                data.setdefault(field.encode_name, None)
+            unknown |= split_unknown(field.type, data.get(field.encode_name), (*path, field.encode_name))
+    elif isinstance(data, dict) and isinstance(info, inspect.DictType):
+        elements = [(info.value_type, value) for value in data.values()]
+    elif isinstance(data, list) and isinstance(info, inspect.CollectionType):
+        elements = [(info.item_type, value) for value in data]
+    elif isinstance(data, list) and isinstance(info, inspect.TupleType):
+        elements = list(zip(info.item_types, data, strict=False))
+    elif isinstance(data, list) and isinstance(info, inspect.StructType | inspect.NamedTupleType):
+        values = data[1:] if getattr(info, "tag_field", None) else data
+        elements = [(field.type, value) for field, value in zip(info.fields, values, strict=False)]
+    for element_type, element in elements:
+        refuse_unknown(split_unknown(element_type, element, (*path, "*")))
+    return unknown
+
+
+def refuse_unknown(unknown: Unknown) -> None:
+    for path in unknown:
+        raise msgspec.ValidationError(
+            f"the field `$.{'.'.join(path)}` is unknown: declare it, or list it in its class's `__removed__`"
+        )
+
+
+def merge_unknown(data: Any, unknown: Unknown) -> Any:
+    """Put the fields back, unless their struct has become None."""
+    for (*parents, name), value in unknown.items():
+        struct = data
+        for parent in parents:
+            struct = struct and struct.get(parent)
+        if isinstance(struct, dict):
+            struct[name] = value
+    return data
+
+
+def attribute_check(info: inspect.Type, parents: tuple[int, ...] = ()) -> Callable[[Any], None] | None:
+    """Return a function that finds misspelt fields in a value, or None if the type cannot have any.
+
+    A dataclass without slots accepts any attribute, which encoding would silently drop.
+    """
+    if id(info) in parents:
+        return None
+    checks = [attribute_check(one, (*parents, id(info))) for one in inner_types(info)]
+    if isinstance(info, inspect.StructType | inspect.DataclassType):
+        cls = typing.get_origin(info.cls) or info.cls
+        known = {*dir(cls), *(field.name for field in info.fields)}
+        fields = [(field.name, check) for field, check in zip(info.fields, checks, strict=True) if check]
+
+        def check_struct(value: Any) -> None:
+            if type(value) is not cls:
+                return
+            if cls.__dictoffset__ and not known.issuperset(vars(value)):
+                for name in vars(value).keys() - known:
+                    if not name.startswith("_"):
+                        raise TypeError(f"{cls.__name__} has no field '{name}'")
+            for name, check in fields:
+                check(getattr(value, name))
+
+        return check_struct if fields or cls.__dictoffset__ else None
+    inner = list(filter(None, checks))
+    is_container = not isinstance(info, inspect.UnionType | inspect.Metadata)
+
+    def check_elements(value: Any) -> None:
+        if not is_container or not isinstance(value, dict | list | tuple):
+            value = (value,)
+        for check in inner:
+            for element in value.values() if isinstance(value, dict) else value:
+                check(element)
+
+    return check_elements if inner else None
+
+
+class StateCodec:
+    """A state is JSON."""
+
+    def __init__(self, cls: type) -> None:
+        self.info = prepare_type(cls, f"a field of {cls.__name__}")
+        self.decode = msgspec.json.Decoder[Any](cls).decode
+        self.check_attributes = attribute_check(self.info)
+        has_structs = any(isinstance(one, STRUCTS) for one in nested_types(self.info))
+        # Raises unless `load` would accept the state.
+        self.check = self._check_structs if has_structs else self.decode
+
+    def _check_structs(self, state: bytes) -> None:
+        # A field may hold an object of another class than it declares.
+        if encode(self.decode(state)) != state:
+            refuse_unknown(self.unknown_in(state))
+
+    def unknown_in(self, state: bytes) -> Unknown:
+        return split_unknown(self.info, msgspec.json.decode(state))
+
+    def preserve(self, state: bytes, unknown: Unknown) -> bytes:
+        if not unknown:
+            return state
+        return bytes([PRESERVED]) + encode(merge_unknown(msgspec.json.decode(state), unknown))
+
+    def load(self, stored: bytes) -> bytes:
+        """Return a stored state as this version would write it."""
+        try:
+            if encode(self.decode(stored)) == stored:
+                return stored
+        except msgspec.ValidationError:
+            pass
+        data = msgspec.json.decode(stored)
+        unknown = split_unknown(self.info, data)
+        return self.preserve(encode(self.decode(encode(data))), unknown)
+
+
+class RowCodec:
+    """A row's value is MessagePack, with times and the keys of dictionaries as text."""
+
+    def __init__(self, annotation: Any, user: str) -> None:
+        self.annotation = annotation
+        self.info = prepare_type(annotation, user)
+        self.check_attributes = attribute_check(self.info)
+
+    def encode(self, value: object) -> bytes:
+        data = msgspec.to_builtins(value, str_keys=True, builtin_types=(bytes,), enc_hook=from_numpy)
+        return msgspec.msgpack.encode(data)
+
+    def convert(self, data: object) -> Any:
+        return msgspec.convert(data, self.annotation, str_keys=True)
+
+    def decode(self, stored: bytes) -> tuple[Any, bytes, Unknown]:
+        """Return the value, its encoding by this version, and its unknown fields."""
+        data = msgspec.msgpack.decode(stored)
+        try:
+            if self.encode(value := self.convert(data)) == stored:
+                return value, stored, {}
+        except DECODE_ERRORS:
+            pass
+        unknown = split_unknown(self.info, data)
+        value = self.convert(data)
+        return value, self.encode(value), unknown
+
+    def checked(self, encoded: bytes, unknown: Unknown) -> bytes:
+        """Return the bytes to store. Raises unless `decode` would accept them."""
+        refuse_unknown(self.decode(encoded)[2])
+        if not unknown:
+            return encoded
+        return msgspec.msgpack.encode(merge_unknown(msgspec.msgpack.decode(encoded), unknown))

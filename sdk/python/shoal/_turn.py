@@ -1,0 +1,56 @@
+"""The ABI's `shoal_turn`, which the bridge implements in a host, and the testkit in a test."""
+
+from abc import ABC, abstractmethod
+
+BYTES, JSON = range(2)
+EQUAL, AT_OR_AFTER, AFTER, BEFORE = range(4)
+
+Row = tuple[bytes, bytes]
+Headers = tuple[tuple[str, str | bytes | None], ...]
+# The topic, partition, offset, timestamp in ms, key, value and headers.
+RawRecord = tuple[bytes, int, int, int, bytes | None, bytes | None, list[tuple[bytes, bytes | None]]]
+# The continuation's id and payload, the timeout in ms, and the time to retry for in ms.
+Ask = tuple[int, bytes, int, int]
+
+
+class Turn(ABC):
+    """An integer result is a Status. sdk/include/shoal/abi/entity.h documents the effects."""
+
+    __slots__ = ()
+
+    @abstractmethod
+    def _times(self) -> tuple[int, int, int]:
+        """Return the clock in microseconds, and the event time and watermark in ms, or -1 for none."""
+
+    @abstractmethod
+    def _id(self) -> bytes: ...
+    @abstractmethod
+    def _expects_reply(self) -> bool: ...
+    @abstractmethod
+    def _request_id(self) -> bytes | None: ...
+    @abstractmethod
+    def _record(self) -> RawRecord | None: ...
+    @abstractmethod
+    def _reply(self, codec: int, body: bytes | None) -> int: ...
+    @abstractmethod
+    def _emit(self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers) -> int: ...
+    @abstractmethod
+    def _send(self, to: str, name: str, id: bytes, codec: int, body: bytes | None, *ask: Ask) -> int: ...
+    @abstractmethod
+    def _set_reminder(self, name: str, due_ms: int, interval_ms: int, then: int, payload: bytes) -> int: ...
+    @abstractmethod
+    def _cancel_reminder(self, name: str) -> int: ...
+    @abstractmethod
+    def _dead_letter(self, reason: str) -> int: ...
+    @abstractmethod
+    def _erase(self) -> int: ...
+    @abstractmethod
+    def _set_alarm(self, time_ms: int) -> int: ...
+    @abstractmethod
+    def _accept(self) -> None: ...
+    @abstractmethod
+    def _row_seek(self, key: bytes, direction: int) -> Row | int: ...
+    @abstractmethod
+    def _row_put(self, key: bytes, value: bytes) -> int: ...
+    @abstractmethod
+    def _row_erase(self, key: bytes) -> int: ...

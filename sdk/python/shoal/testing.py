@@ -1,0 +1,248 @@
+"""Runs a module's entities without a host, through the same turn functions and codecs."""
+
+import heapq
+import itertools
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Mapping
+from datetime import UTC, datetime, timedelta
+from types import ModuleType, NoneType
+from typing import Any, TypeVar, cast
+
+import msgspec
+
+from ._codec import MS, Id, decode_text, encode, encode_body, encode_id, from_ms, to_ms
+from ._collection import Collection
+from ._context import Address, split_address
+from ._entity import Entity
+from ._entity_type import ALARM_TURN, FIRST_MESSAGE_TURN, REMINDER_TURN, REPLY_TURN, entity_types
+from ._errors import AskError, Status
+from ._simulated_turn import Input, SimulatedTurn, Stored
+from ._turn import JSON
+
+__all__ = ["Kit"]
+
+E = TypeVar("E", bound=Entity)
+
+_TURNS_MAX = 1_000_000
+
+
+def _decoded(codec: int, body: bytes | None, annotation: Any = Any) -> Any:
+    return msgspec.json.decode(body, type=annotation) if body is not None and codec == JSON else body
+
+
+class Kit:
+    """Runs all entity types of a module on the calling thread, with a simulated clock and watermark.
+
+    Each call returns once all resulting messages have been handled. A turn that fails has no effects, and its
+    exception reaches the test. Every type is durable, and every sink exists.
+
+    - `settings` has each type's `config` table, as a dict or an object of its settings class.
+    - `external` stands in for other modules. It maps "type.message" to a function that takes the id and the
+      decoded JSON, and returns the reply or raises AskError.
+    - With `lateness`, the watermark follows the records' greatest time at that distance, as in a partition.
+    - `upstream` orders types whose windows close at the same time. The kit also learns that from their tells.
+    """
+
+    emitted: dict[str, list[tuple[str | None, Any]]]
+    """The keys and decoded JSON values of the records of each sink."""
+    rejected: list[str]
+    """The reasons that were passed to `Context.reject`."""
+    late: list[tuple[str, str]]
+    """The type and id of each input that was discarded as late."""
+
+    def __init__(
+        self,
+        module: ModuleType,
+        *,
+        settings: Mapping[type[Entity], object] | None = None,
+        external: Mapping[str, Callable[[str, Any], object]] | None = None,
+        lateness: timedelta | None = None,
+        upstream: Mapping[type[Entity], Iterable[type[Entity]]] | None = None,
+        now: datetime = datetime(2025, 1, 1, tzinfo=UTC),
+    ) -> None:
+        self.emitted, self.rejected, self.late = defaultdict(list), [], []
+        self._types = {one.name: one for one in entity_types(module)}
+        self._turn_classes = {
+            name: one.context_class(SimulatedTurn, encode((settings or {}).get(one.cls, {})))
+            for name, one in self._types.items()
+        }
+        self._external = external or {}
+        self._addresses = {f"{one.name}.{name}" for one in self._types.values() for name in one.messages}
+        self._addresses.update(self._external)
+        self._upstream: dict[str, set[str]] = defaultdict(set)
+        for cls, senders in (upstream or {}).items():
+            self._upstream[cls.__type_name__].update(sender.__type_name__ for sender in senders)
+        self._lateness, self._now_ms, self._watermark_ms = lateness, to_ms(now), 0
+        self._stored: dict[tuple[str, bytes], Stored] = {}
+        self._queue: deque[Input] = deque()
+        # Heaps of due times, with entries that may be stale.
+        self._alarms: dict[str, list[tuple[int, bytes]]] = {name: [] for name in self._types}
+        self._reminders: list[tuple[int, str, bytes, str]] = []
+        self._offsets = itertools.count()
+
+    @property
+    def now(self) -> datetime:
+        """The simulated wall clock."""
+        return from_ms(self._now_ms)
+
+    def send(
+        self,
+        to: Address,
+        id: Id | None,
+        body: object = None,
+        *,
+        timestamp: datetime | None = None,
+        headers: Mapping[str, bytes | None] | None = None,
+    ) -> None:
+        """Deliver a Kafka record, whose body is an object, a dict or encoded bytes.
+
+        If `id` is None, the body's `entity_id()` names the entity. The event time is the body's
+        `event_time()`, or else `timestamp`; without either, the turn is not timed.
+        """
+        input = self._input(to, b"" if id is None else id, body)
+        entity_type, message = self._types[input.type_name], str(input.turn)
+        parameter = entity_type.messages[message].optional
+        has_time = bool(parameter and parameter.has_method("event_time"))
+        index = list(entity_type.messages).index(message)
+        time_ms, named = entity_type.time_and_id(index, input.content, has_time, id is None)
+        timestamp_ms = to_ms(timestamp or self._now_ms)
+        pairs = [(name.encode(), value) for name, value in (headers or {}).items()]
+        input.record = b"test", 0, next(self._offsets), timestamp_ms, input.id or None, input.content, pairs
+        input.id = input.id or named
+        if not input.id or (has_time and time_ms < 0 and body is not None):
+            raise ValueError("the record has no entity id or no time, so a host would make it a dead letter")
+        input.time_ms = time_ms if has_time else timestamp_ms
+        if time_ms >= 0 or (timestamp and not has_time):
+            input.is_timed, input.watermark_ms = True, max(input.time_ms, self._watermark_ms)
+        self._deliver(input)
+        if input.is_timed and self._lateness is not None:
+            self.advance_watermark(input.time_ms - self._lateness // MS)
+
+    def ask(self, to: Address, id: Id, body: object = None) -> Any:
+        """Return the reply to a request, as the handler's return annotation or else as decoded JSON."""
+        input = self._input(to, id, body)
+        input.expects_reply = True
+        result = self._types[input.type_name].messages[str(input.turn)].result
+        reply = self._deliver(input)
+        return reply and _decoded(*reply, Any if result is NoneType else result)
+
+    def state(self, cls: type[E], id: Id) -> E:
+        """Return a copy of an entity's state, which has the defaults if the entity does not exist."""
+        state = self._stored.get((cls.__type_name__, encode_id(id)), Stored()).state
+        return cast(E, self._types[cls.__type_name__].codec.decode(state or b"{}"))
+
+    def rows(self, collection: Collection, id: Id) -> dict[Any, Any]:
+        """Return a copy of a collection such as `Card.recent`, by key, position or Window."""
+        return {
+            collection._key_of(row): collection._codec.decode(row[1])[0]
+            for name, one in self._types.items()
+            if one.collections.get(collection._name) is collection
+            for row in self._stored.get((name, encode_id(id)), Stored()).rows
+            if row[0].startswith(collection._prefix)
+        }
+
+    def advance(self, duration: timedelta) -> None:
+        """Advance the wall clock, and fire the reminders in the order of their times."""
+        end_ms = self._now_ms + duration // MS
+        while self._reminders and self._reminders[0][0] <= end_ms:
+            due_ms, type_name, id, name = self._reminders[0]
+            stored = self._stored.get((type_name, id), Stored()).copy()
+            reminder = stored.reminders.pop(name, None)
+            if reminder is None or reminder[0] != due_ms:
+                heapq.heappop(self._reminders)
+                continue
+            if interval_ms := reminder[1]:
+                stored.reminders[name] = due_ms + interval_ms, *reminder[1:]
+            self._now_ms = max(self._now_ms, due_ms)
+            self._deliver(Input(type_name, id, REMINDER_TURN, (*reminder[2:], name.encode())), stored)
+        self._now_ms = end_ms
+
+    def advance_watermark(self, time: datetime | int) -> None:
+        """Close the windows that end by `time` (an int is Unix ms), and make further input for them late."""
+        self._fire_alarms(to_ms(time))
+        self._watermark_ms = max(self._watermark_ms, to_ms(time))
+
+    def close_windows(self) -> None:
+        """Advance the watermark until all windows of the pipeline have closed."""
+        self._fire_alarms(2**63)
+
+    def _fire_alarms(self, before_ms: int) -> None:
+        while due := [name for name, heap in self._alarms.items() if heap and heap[0][0] < before_ms]:
+            name = min(due, key=lambda name: (self._alarms[name][0][0], len(self._lineage(name))))
+            time_ms, id = self._alarms[name][0]
+            stored = self._stored.get((name, id), Stored()).copy()
+            if stored.alarm_ms != time_ms:
+                heapq.heappop(self._alarms[name])
+                continue
+            stored.alarm_ms = None
+            self._watermark_ms = max(self._watermark_ms, time_ms + 1)
+            self._deliver(Input(name, id, ALARM_TURN, None, time_ms, time_ms, is_timed=True), stored)
+
+    def _lineage(self, type_name: str) -> set[str]:
+        return {type_name}.union(*map(self._lineage, self._upstream[type_name]))
+
+    def _input(self, to: Address, id: Id, body: object) -> Input:
+        type_name, message = split_address(to)
+        if type_name not in self._types or message not in self._types[type_name].messages:
+            raise LookupError(f"the module has no handler {type_name}.{message}")
+        return Input(type_name, encode_id(id), message, encode_body(body)[1])
+
+    def _deliver(self, first: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
+        reply = self._run(first, stored)
+        for _ in range(_TURNS_MAX):
+            if not self._queue:
+                return reply
+            input = self._queue.popleft()
+            status, body = self._handle(input)
+            if input.reply_to:
+                input.reply_to.content += status, body
+                self._queue.append(input.reply_to)
+        raise RuntimeError(f"the entities are still sending messages after {_TURNS_MAX:,} turns")
+
+    def _handle(self, input: Input) -> tuple[int, bytes | None]:
+        if function := self._external.get(f"{input.type_name}.{input.turn}"):
+            try:
+                body = encode_body(function(decode_text(input.id), _decoded(JSON, input.content)))[1]
+            except AskError as error:
+                return Status[error.status.upper()], error.reason.encode()
+        else:
+            body = (self._run(input) or (JSON, None))[1]
+        return Status.NO_REPLY if body is None else Status.OK, body
+
+    def _run(self, input: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
+        name, key = input.type_name, (input.type_name, input.id)
+        before = self._stored.get(key, Stored())
+        stored = stored or before.copy()
+        turn: SimulatedTurn = self._turn_classes[name](input, stored, self._now_ms, self._addresses)
+        index = input.turn
+        if isinstance(index, str):
+            index = FIRST_MESSAGE_TURN + list(self._types[name].messages).index(index)
+        try:
+            stored.state = self._types[name].turns[index](turn, stored.state, input.content)
+        finally:
+            turn.has_ended = True
+        if input.is_timed and input.time_ms < input.watermark_ms and not (turn.is_accepted or turn.messages):
+            self.late.append((name, decode_text(input.id)))
+            return None
+        self._stored[key] = Stored() if turn.is_erased else stored
+        if stored.alarm_ms is not None and stored.alarm_ms != before.alarm_ms:
+            heapq.heappush(self._alarms[name], (stored.alarm_ms, input.id))
+        for reminder, (due_ms, *_) in stored.reminders.items() - before.reminders.items():
+            heapq.heappush(self._reminders, (due_ms, *key, reminder))
+        self._release_effects(turn)
+        return turn.reply
+
+    def _release_effects(self, turn: SimulatedTurn) -> None:
+        self.rejected += turn.rejections
+        for sink, key, codec, value in turn.emits:
+            self.emitted[sink].append((None if key is None else decode_text(key), _decoded(codec, value)))
+        sender = turn.input
+        for message, ask in turn.messages:
+            if ask:
+                times = sender.time_ms, sender.watermark_ms
+                message.reply_to = Input(sender.type_name, sender.id, REPLY_TURN, ask[0][:2], *times)
+                message.expects_reply = True
+            elif sender.watermark_ms >= 0 and message.type_name not in self._lineage(sender.type_name):
+                self._upstream[message.type_name].add(sender.type_name)
+                message.is_timed, message.watermark_ms = True, sender.watermark_ms
+            self._queue.append(message)

@@ -1,0 +1,33 @@
+if(NOT TARGET shoal_python)
+  message(FATAL_ERROR "The tests need Python.h: install libpython3-dev, or set SHOAL_PYTHON_INCLUDE_DIR")
+endif()
+
+# shoal_python_test(NAME [LABEL label] [ENVIRONMENT…]): registers test_NAME.py as python.NAME.
+function(shoal_python_test name)
+  cmake_parse_arguments(ARG "" LABEL ENVIRONMENT LABEL process ${ARGN})
+  list(APPEND ARG_ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+                              SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>)
+  math(EXPR timeout "900 * ${SHOAL_TEST_TIME}")
+  add_test(NAME python.${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
+  set_tests_properties(python.${name} PROPERTIES
+    LABELS ${ARG_LABEL} TIMEOUT ${timeout} SKIP_RETURN_CODE 77 ENVIRONMENT "${ARG_ENVIRONMENT}")
+  if(ARG_LABEL STREQUAL "kafka")
+    set_tests_properties(python.${name} PROPERTIES DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000)
+  endif()
+endfunction()
+
+foreach(name sdk style host)
+  shoal_python_test(${name})
+endforeach()
+shoal_quick_tier(python.sdk python.host)
+add_executable(parallel_init parallel_init.cpp)
+target_link_libraries(parallel_init PRIVATE shoal_sdk shoal_options Threads::Threads ${CMAKE_DL_LIBS})
+shoal_python_test(generations ENVIRONMENT SHOAL_PARALLEL_INIT=$<TARGET_FILE:parallel_init>)
+shoal_python_test(records LABEL kafka)
+if(SHOAL_TEST_TIME GREATER 1)
+  shoal_python_test(memory LABEL kafka)
+endif()
+shoal_add_module(fleet SOURCES year/fleet.cpp LINKS shoal::json shoal::msgpack)
+shoal_python_test(year LABEL kafka ENVIRONMENT SHOAL_FLEET_MODULE=$<TARGET_FILE:fleet>)
+shoal_python_test(model LABEL kafka)
+shoal_full_tier(python.year python.model)

@@ -1,0 +1,129 @@
+"""Goal: mistakes in a type are refused, and no stored field is dropped. Method: one small class per case."""
+
+import json
+import types
+from dataclasses import dataclass
+from datetime import timedelta
+
+import cards
+import msgspec
+import pytest
+import shoal
+from shoal._entity_type import FIRST_MESSAGE_TURN, EntityType, entity_types
+from shoal._method import crc32c
+from shoal._simulated_turn import Input, SimulatedTurn, Stored
+from shoal.testing import Kit
+
+
+@pytest.mark.parametrize(
+    ("member", "text"),
+    [
+        ("count: int", "A.count needs a default"),
+        ("count: int = None", r"defaults of A .*got `null` - at `\$.count`"),
+        ("least: float = float('inf')", r"\$.least`.*infinity"),
+        ("get: int = 0", "both a field and a method"),
+        ("lock: complex = 1j", "complex, which cannot be decoded"),
+        ("rows: shoal.Deque[int] = shoal.Deque(int)", "remove its annotation"),
+        ("rows = shoal.Map(float, int)", "a key is an int"),
+        ("a = shoal.Deque(int); b = shoal.Deque(int, name='a')", "'a' in A must be unique"),
+        ("hours = shoal.Windows(int, every=timedelta(1))", "@hours.closed"),
+        ("@shoal.handler\n async def f(self, ctx): ...", r"A.f \(<string>:2\) is async"),
+        ("@shoal.handler\n def f(self, ctx): yield", "generator"),
+        ("@shoal.handler\n def f(self, ctx, a, b): ...", r"\(self, ctx, body\)"),
+        ("@shoal.handler\n def f(self, ctx, a: list[complex]): ...", "`a` of A.f .* complex"),
+        ("@shoal.on_reply\n def f(self, ctx): ...", r"\(self, ctx, reply, data\)"),
+    ],
+)
+def test_a_bad_declaration_is_refused(member, text):
+    module = types.ModuleType("local")
+    vars(module).update(shoal=shoal, timedelta=timedelta)
+    with pytest.raises(TypeError, match=text):
+        exec(f"class A(shoal.Entity):\n {member}\n @shoal.handler\n def get(self, ctx): ...", vars(module))
+        entity_types(module)
+
+
+def test_only_the_hooks_that_a_type_uses_are_declared():
+    hooks = {one.name: one.declaration()[3:6] for one in entity_types(cards)}
+    assert hooks == {"merchant": (0, 0, 1), "card-holder": (0, 1, 0), "card": (1, 0, 1)}
+    assert crc32c("123456789") == 0xE3069283
+
+
+@pytest.mark.parametrize(
+    ("table", "text"), [({"bursts": 1}, "no setting 'bursts'"), ({"burst": ""}, "`int`")]
+)
+def test_bad_settings_are_refused(table, text):
+    with pytest.raises(shoal.DecodeError, match=f"types.card.config: .*{text}"):
+        Kit(cards, settings={cards.Card: table})
+
+
+@dataclass
+class Leg:
+    gate: str | None
+    miles: float = 0.0
+    __removed__ = ("fax",)
+
+
+class Trip(shoal.Entity, removed=["nickname"]):
+    count: int = 0
+    last: Leg | None = None
+    legs: list[Leg] = []
+    rows = shoal.Map(int, Leg)
+
+    @shoal.handler
+    def run(self, ctx, code: bytes):
+        exec(code)
+
+
+TRIP = EntityType(Trip)
+
+
+def run(code, state="{}", rows=None):
+    turn = SimulatedTurn(Input("trip", b"t", "run"), Stored(rows=rows or []), 0, ())
+    return json.loads(TRIP.turns[FIRST_MESSAGE_TURN](turn, TRIP.load(1, state.encode()), code.encode()))
+
+
+def test_unknown_fields_are_preserved_unless_they_are_removed():
+    state = '{"new": [18446744073709551615], "nickname": "", "last": {"toll": 1, "fax": 2}}'
+    wanted = {"count": 1, "last": {"gate": None, "miles": 0, "toll": 1}, "legs": [], "new": [2**64 - 1]}
+    assert run("self.count = 1", state) == wanted
+    assert run("self.count = 1; self.last = None", state) == wanted | {"last": None}
+    assert json.loads(TRIP.parse(b'{"count": 1}', TRIP.load(1, state.encode()))) == wanted | {"last": None}
+
+
+def test_a_decoded_dataclass_is_encoded_with_its_defaults():
+    assert run("", '{"last": {"gate": "A"}}')["last"] == {"gate": "A", "miles": Leg.miles}
+
+
+def test_a_row_keeps_its_unknown_fields_and_is_written_only_if_it_changes():
+    stored = msgspec.msgpack.encode({"toll": 1, "miles": 2})
+    rows = [(b"rows\0\x20", stored)]
+    run("self.rows[0]", rows=rows)
+    assert rows[0][1] == stored
+    run("self.rows[0].miles += 1", rows=rows)
+    assert msgspec.msgpack.decode(rows[0][1]) == {"gate": None, "miles": 3, "toll": 1}
+
+
+@pytest.mark.parametrize(
+    ("version", "state", "text"),
+    [(1, b'{"legs": [{"toll": 1}]}', r"legs.\*.toll"), (1, b"\x81", "malformed"), (2, b"{}", "version 2")],
+)
+def test_an_unreadable_state(version, state, text):
+    with pytest.raises(shoal.DecodeError, match=text):
+        TRIP.load(version, state)
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "self.count += 0.5",
+        "self.count = object()",
+        "self.last = Leg('', float('nan'))",
+        "self.last = Leg('\\ud800')",
+        "self.legs.append(self.legs)",
+        "self.legs.append({'gate': '', 'toll': 1})",
+        "self.legs.append(Leg('')); self.legs[0].mlies = 1",
+    ],
+)
+def test_a_state_that_could_not_be_loaded_fails_the_turn(code):
+    with pytest.raises(TypeError, match=r"Trip.run \(test_entity_type.py:\d+\) could not be loaded again"):
+        run(code)
