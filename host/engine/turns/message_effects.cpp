@@ -22,7 +22,7 @@ constexpr std::size_t ask_bytes_beside = 80;   // likewise
 constexpr std::size_t kept_record_bytes_max = 16 * 1024 * 1024;
 
 shoal_status check(const shoal_reply* reply) {
-  if (reply->size != sizeof(shoal_reply) || reply->status > SHOAL_STATUS_KEY_REUSED ||
+  if (reply->size < abi_reply_size_min || reply->status > SHOAL_STATUS_KEY_REUSED ||
       reply->codec > SHOAL_CODEC_MSGPACK) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }
@@ -183,7 +183,7 @@ template <class Use>
 shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message* message, std::uint32_t flags,
                                      const Use& use) {
   Turn& turn = of(abi);
-  const bool is_valid = message->size == sizeof(shoal_message) && message->id.size >= 1 &&
+  const bool is_valid = message->size >= abi_message_size_min && message->id.size >= 1 &&
                         message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX && (message->flags & ~flags) == 0;
   if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
   if (message->request_id.size > request_id_bytes_max) [[unlikely]]

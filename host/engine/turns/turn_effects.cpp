@@ -117,7 +117,7 @@ struct TurnEffects {
   static shoal_status set_timer(const shoal_turn* abi, const shoal_timer* timer) {
     if (!legal(abi, SHOAL_EFFECT_SET_TIMER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
-    const bool is_valid = timer->size == sizeof(shoal_timer) && is_timer_name(timer->name) &&
+    const bool is_valid = timer->size >= abi_timer_size_min && is_timer_name(timer->name) &&
                           timer->delay_ms <= delay_ms_max && timer->interval_ms <= delay_ms_max &&
                           turn.entity_.type->behaviour.takes_timers();
     if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
@@ -183,7 +183,7 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_SET_REMINDER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
-    const bool is_valid = reminder->size == sizeof(shoal_reminder) && is_timer_name(reminder->name) &&
+    const bool is_valid = reminder->size >= abi_reminder_size_min && is_timer_name(reminder->name) &&
                           reminder->due_ms >= 0 && reminder->interval_ms <= reminder_interval_ms_max &&
                           turn.entity_.type->behaviour.takes_reminders();
     if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;

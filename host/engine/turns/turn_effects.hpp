@@ -16,6 +16,12 @@ const shoal_effects& turn_effects();
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
 inline constexpr std::string_view traceparent_header = "traceparent";
 
+// The minimum sizes of a module's structs (sdk/ABI.md). Unlike `sizeof`, they stay when a struct grows.
+inline constexpr std::uint32_t abi_reply_size_min = 32;
+inline constexpr std::uint32_t abi_message_size_min = 96;
+inline constexpr std::uint32_t abi_timer_size_min = 64;
+inline constexpr std::uint32_t abi_reminder_size_min = 64;
+
 // Whether the effect may be called in the turn's phase.
 inline bool legal(const shoal_turn* turn, shoal_effect effect) {
   return (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(turn->phase)) != 0;
