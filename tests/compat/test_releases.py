@@ -2,7 +2,10 @@
 and loads the modules of all releases. Method: the frozen samples in releases/."""
 
 import json
+import os
 import re
+import subprocess
+import tempfile
 import unittest
 
 import samples
@@ -15,6 +18,18 @@ def abi_in(include):
     revision = re.search(r"#define SHOAL_ABI UINT32_C\((\d+)\)", texts["module.h"])[1]
     code = {name: re.sub(r"(?s)/\*.*?\*/", " ", text) for name, text in texts.items()}
     return revision, {(name, tuple(re.findall(r"\w+|\S", text))) for name, text in code.items()}
+
+
+def struct_sizes_in(include):
+    """Returns the size of each ABI struct by its name, according to the C compiler."""
+    headers = list((include / "shoal/abi").glob("*.h"))
+    names = re.findall(r"\n\} (shoal_\w+);", "".join(path.read_text("utf-8") for path in headers))
+    source = "".join(f'#include "{path}"\n' for path in ["stdio.h", *headers])
+    source += "int main(void) {" + "".join(f'printf("%zu ", sizeof({name}));' for name in names) + "}"
+    with tempfile.TemporaryDirectory() as folder:
+        command = [os.environ["CC"], "-I", include, "-o", f"{folder}/sizes", "-xc", "-"]
+        subprocess.run(command, input=source, text=True, check=True)
+        return dict(zip(names, map(int, subprocess.check_output(f"{folder}/sizes").split())))
 
 
 # Calls between members that are no longer made or answered. docs/operations/compatibility.md has the effect.
@@ -64,6 +79,13 @@ class Releases(unittest.TestCase):
             if frozen_revision == revision:
                 changed = sorted({name for name, _ in frozen ^ headers})
                 self.assertEqual([], changed, f"these differ from {release.name}: see tests/abi/README.md")
+
+    def test_the_abi_page_has_the_minimum_size_of_each_struct(self):
+        current = struct_sizes_in(samples.ROOT / "sdk/include")
+        released = [struct_sizes_in(release) for release in samples.FOLDER.iterdir()]
+        least = {name: min(sizes.get(name, size) for sizes in released) for name, size in current.items()}
+        stated = re.findall(r"`(shoal_\w+)` (\d+)", (samples.ROOT / "sdk/ABI.md").read_text("utf-8"))
+        self.assertEqual(least, {name: int(size) for name, size in stated})
 
     def test_the_module_of_every_release_runs(self):
         for release in samples.FOLDER.iterdir():
