@@ -20,7 +20,6 @@ from waiting import wait_until
 from year_case import LONG
 
 VERSIONS = pathlib.Path(os.environ.get("SHOAL_LATER_AIRCRAFT_MODULES", ""))
-ROUTE = "/v1/modules/aircraft"
 ROUNDS = 2 if LONG else 1
 
 
@@ -34,6 +33,7 @@ def hash_of(path):
 
 class ReplacedShards(SharedShards):
     node = {"accept_modules": True}
+    route = "/v1/modules/aircraft"
 
     def command(self, path, body):
         """Repeats it until a member has accepted it."""
@@ -49,7 +49,7 @@ class ReplacedShards(SharedShards):
 
     def shown(self, phase, *files):
         """The module's document, where all members are in that phase with those files; else None."""
-        document = self.anyone().call("GET", ROUTE)
+        document = self.anyone().call("GET", self.route)
         hashes = [hash_of(file) for file in files]
         is_reached = document["phase"] == phase and len(document["members"]) == len(self.running)
         is_reached &= [generation["sha256"] for generation in document["generations"]] == hashes
@@ -87,8 +87,8 @@ class ReplacedShards(SharedShards):
         left = [later] if phase == "steady" else [first, later]
         steps = [
             ("/v1/modules", {"path": str(later), "share": 30}, None),
-            (f"{ROUTE}/share", {"share": 100}, (phase, *left)),
-            (f"{ROUTE}/rollback", {}, ("steady", first)),
+            (f"{self.route}/share", {"share": 100}, (phase, *left)),
+            (f"{self.route}/rollback", {}, ("steady", first)),
         ]
         killed_in = self.chance.randrange(len(steps))
         for index, (path, body, reached) in enumerate(steps):
