@@ -44,6 +44,8 @@ foreach(file ${demo_files})
   file(CREATE_LINK ${file} ${CMAKE_BINARY_DIR}/share/demo/${name} SYMBOLIC)
 endforeach()
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/sdk/template ${CMAKE_BINARY_DIR}/share/template SYMBOLIC)
+set(python_template ${PROJECT_SOURCE_DIR}/sdk/python/template)
+file(CREATE_LINK ${python_template} ${CMAKE_BINARY_DIR}/share/python-template SYMBOLIC)
 set(topic_template ${CMAKE_CURRENT_SOURCE_DIR}/command/scaffold/template)
 file(CREATE_LINK ${topic_template} ${CMAKE_BINARY_DIR}/share/topic-template SYMBOLIC)
 
@@ -52,4 +54,6 @@ install(TARGETS shoal DESTINATION bin COMPONENT program)
 install(FILES ${demo_files} DESTINATION share/shoal/demo COMPONENT program)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/sdk/template DESTINATION share/shoal COMPONENT program
         REGEX "/sdk/template/(build|data)$" EXCLUDE)
+install(DIRECTORY ${python_template}/ DESTINATION share/shoal/python-template COMPONENT program
+        REGEX "/python/template/(build|data|.*cache_*)$" EXCLUDE)
 install(DIRECTORY ${topic_template}/ DESTINATION share/shoal/topic-template COMPONENT program)

@@ -26,8 +26,9 @@ shoal_library(shoal_command_text
 # Generates a project from sampled records, without any I/O.
 shoal_library(shoal_scaffold
   SOURCES
+    scaffold/code_names.cpp
     scaffold/connection.cpp
-    scaffold/cpp_names.cpp
+    scaffold/language.cpp
     scaffold/message_structs.cpp
     scaffold/project_text.cpp
     scaffold/shape.cpp
@@ -64,6 +65,7 @@ shoal_library(shoal_command
     module_project.cpp
     new_command.cpp
     open_journal.cpp
+    packer.cpp
     pipeline_steps.cpp
     reference_pages.cpp
     output/progress_line.cpp

@@ -48,6 +48,7 @@ void add_all_commands(const Command& root) {
   add_host_commands(root);
   add_demo_command(root);
   add_new_command(root);
+  add_pack_command(root);
   const Command dev = root.group("dev", "Tools for development");
   add_dev_module(dev);
   add_dev_kafka(dev);

@@ -13,6 +13,7 @@ int run_command_line(const Process& process, int argument_count, const char* con
 void add_host_commands(const Command& root);
 void add_demo_command(const Command& root);
 void add_new_command(const Command& root);
+void add_pack_command(const Command& root);
 void add_dev_module(const Command& dev);
 void add_dev_kafka(const Command& dev);
 void add_feed_commands(const Command& root);

@@ -59,7 +59,7 @@ struct DevModule {
 class EditLoop {
  public:
   // `source` is where `config` comes from.
-  EditLoop(const DevModule& request, const ModuleProject& project, ConfigSource source, config::Config config,
+  EditLoop(const DevModule& request, ModuleProject& project, ConfigSource source, config::Config config,
            SourceWatcher watcher, Client client, const Process& process)
       : resets_(request.reset),
         process_(process),
@@ -104,15 +104,15 @@ class EditLoop {
     while (Clock::now() < saved_ + save_debounce) processes_.pause(save_debounce);
     processes_.clear_saves();
     host_starts_ = 0;
-    if (!build()) {
+    const auto files = project_.build(processes_);
+    if (!files) {
       if (!processes_.is_stopping()) print_line("build failed");
       return;
     }
-    const std::vector<fs::path> files = project_.modules();
-    for (const fs::path& file : files) modules_.try_emplace(file, Module{file.stem().string()});
-    load_built(files);
+    for (const fs::path& file : *files) modules_.try_emplace(file, Module{file.stem().string()});
+    load_built(*files);
     // A reset has emptied the host, so the modules before the stuck one are missing.
-    if (std::exchange(is_emptied_, false)) load_built(files);
+    if (std::exchange(is_emptied_, false)) load_built(*files);
   }
 
   void load_built(const std::vector<fs::path>& files) {
@@ -124,17 +124,6 @@ class EditLoop {
       Module& module = modules_.at(file);
       if (std::exchange(module.built, built) != built) print_result(module, load(file, module));
     }
-  }
-
-  bool build() {
-    // CMake is run explicitly only once. After that, the build tool reruns it when necessary.
-    is_configured_ = is_configured_ || processes_.run_tool(project_.configure_command());
-    if (!is_configured_) return false;
-    const fs::file_time_type began = fs::file_time_type::clock::now();
-    const bool is_built = processes_.run_tool(project_.build_command());
-    processes_.watcher().set_data(project_.data());
-    if (processes_.has_saves()) project_.remove_objects_since(began);
-    return is_built;
   }
 
   // --- The host
@@ -253,10 +242,9 @@ class EditLoop {
     if (is_stuck(after) && resets_) return reset(file, module, after);
     if (is_stuck(after)) {
       SHOAL_TRY(rolled_back, roll_back(module.id));
-      return error(
-          ErrorCode::refused,
-          "{}; {}. A changed field needs .state<Older>() and migrate; --reset starts the entities empty",
-          stuck_reason(after), is_stuck(rolled_back) ? "the rollback is stuck too" : "rolled back");
+      return error(ErrorCode::refused, "{}; {}. {}; --reset starts the entities empty", stuck_reason(after),
+                   is_stuck(rolled_back) ? "the rollback is stuck too" : "rolled back",
+                   project_.migration_advice());
     }
     const std::string shortfall = shortfall_of(after, target);
     if (!shortfall.empty()) return error(ErrorCode::refused, shortfall);
@@ -396,7 +384,7 @@ class EditLoop {
   const bool resets_;
   const Process& process_;
   const std::string author_ = author_of(process_);
-  const ModuleProject& project_;
+  ModuleProject& project_;
   const ConfigSource source_;
   config::Config config_;
   // A developer wants to see the failures of the saved code, not the replies of the code before it.
@@ -410,20 +398,16 @@ class EditLoop {
   Clock::time_point saved_;
   fs::file_time_type configuration_seen_ = configuration_time();
   Clock::time_point configuration_due_ = Clock::time_point::max();
-  bool is_configured_ = false;
   bool is_emptied_ = false;
   int host_starts_ = 0;
 };
 
 int run_edit_loop(const DevModule& request, const Process& process) {
   std::error_code ignored;
-  const ModuleProject project(fs::weakly_canonical(process.working_directory / request.directory, ignored),
-                              process);
-  if (!fs::exists(project.directory() / "CMakeLists.txt", ignored)) {
-    return fail(error(ErrorCode::not_found,
-                      "{} has no CMakeLists.txt: name a project that calls shoal_add_module",
-                      request.directory.string()));
-  }
+  const auto opened = ModuleProject::open(
+      fs::weakly_canonical(process.working_directory / request.directory, ignored), process);
+  if (!opened) return fail(opened.error());
+  ModuleProject& project = *opened.value();
   // The host uses a separate data directory, so that unoptimized builds do not remain deployed after this
   // command ends.
   ConfigSource source{
@@ -450,7 +434,8 @@ void add_dev_module(const Command& dev) {
   const Command command =
       dev.add("module", "Run a host, and rebuild and reload a project's modules on each save");
   auto& request = command.state<DevModule>();
-  command.option("directory", request.directory, "The CMake project (default: the current directory)")
+  command
+      .option("directory", request.directory, "The CMake or Python project (default: the current directory)")
       .form("DIR");
   command.option("--config", request.config, read_path, "The host's configuration (default: DIR/host.toml)")
       .form("FILE");
@@ -458,10 +443,9 @@ void add_dev_module(const Command& dev) {
   command.flag("--host-log", request.shows_host_log,
                "Show the host's whole log, not only its warnings and errors");
   command.footer(
-      "Builds without optimization in DIR/build/dev, where the host also stores its data. Exits on SIGINT\n"
-      "or SIGTERM. When the configuration is saved, its application is applied with all consents; the "
-      "host's\n"
-      "own keys take effect when you run the command again.");
+      "Builds without optimization, or packs, in DIR/build/dev, where the host also stores its data.\n"
+      "Exits on SIGINT or SIGTERM. When the configuration is saved, its application is applied with all\n"
+      "consents; the host's own keys take effect when you run the command again.");
   command.action([&, command] { return run_edit_loop(request, command.process()); });
 }
 

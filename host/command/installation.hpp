@@ -13,7 +13,7 @@ struct Installation {
 
   std::filesystem::path sdk;      // the prefix in which CMake finds the package `shoal`
   std::filesystem::path modules;  // the bundled modules
-  std::filesystem::path data;     // has the folders `template`, `topic-template` and `demo`
+  std::filesystem::path data;     // has the project templates, and the folder `demo`
 };
 
 }  // namespace shoal::command

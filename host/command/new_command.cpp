@@ -60,11 +60,16 @@ Result<void> instantiate(const fs::path& source, const fs::path& directory,
                target.string());
 }
 
-Result<void> write_project(const fs::path& directory, const char* template_name, Placeholders placeholders) {
+// The project gets the files of all these template folders, but not those of their subfolders.
+Result<void> write_project(const fs::path& directory, const Language& language,
+                           std::vector<fs::path> templates, Placeholders placeholders) {
   const Installation installation = Installation::of_this_program();
   placeholders["HINTS \"\""] = "HINTS " + double_quoted(installation.sdk.string());
   std::error_code failed;
-  for (const fs::path& needed : {installation.sdk / "share/cmake/shoal", installation.data / template_name}) {
+  for (fs::path& folder : templates) folder = installation.data / folder;
+  std::vector<fs::path> folders = templates;
+  if (!language.is_python()) folders.insert(folders.begin(), installation.sdk / "share/cmake/shoal");
+  for (const fs::path& needed : folders) {
     if (fs::is_directory(needed, failed)) continue;
     return error(ErrorCode::not_found, "{} is missing: install the whole package, or run ./dev build",
                  needed.string());
@@ -75,35 +80,36 @@ Result<void> write_project(const fs::path& directory, const char* template_name,
   if (!is_empty)
     return error(ErrorCode::already_exists, "{} is not empty: name a new or empty directory",
                  directory.string());
-  for (fs::directory_iterator file(installation.data / template_name, failed), end; !failed && file != end;
-       file.increment(failed)) {
-    if (file->is_regular_file(failed)) SHOAL_TRYV(instantiate(file->path(), directory, placeholders));
+  for (const fs::path& folder : templates) {
+    for (fs::directory_iterator file(folder, failed), end; !failed && file != end; file.increment(failed)) {
+      if (file->is_regular_file(failed)) SHOAL_TRYV(instantiate(file->path(), directory, placeholders));
+    }
+    if (failed) return error(ErrorCode::failed, "cannot read the template: {}", failed.message());
   }
-  if (failed) return error(ErrorCode::failed, "cannot read the template: {}", failed.message());
   return success();
 }
 
-Exit create_counter_project(const fs::path& directory) {
+Exit create_counter_project(const fs::path& directory, const Language& language) {
   if (directory.empty()) {
     report("name a directory for the project, or a topic with --from-topic");
     return process::exit_usage;
   }
-  SHOAL_TRYV(write_project(directory, "template", {}));
-  std::cout << "Created a project with the module `counter`. Build it, and see its README.md for more:\n"
+  SHOAL_TRYV(write_project(directory, language, {language.counter_template}, {}));
+  std::cout << "Created a project with the module `counter`. Try it, and see its README.md for more:\n"
             << "  cd " << double_quoted(directory.string()) << "\n"
-            << "  cmake -S . -B build\n"
-            << "  cmake --build build\n";
+            << language.first_commands;
   return process::exit_ok;
 }
 
-Exit create_topic_project(fs::path directory, const TopicProjectOptions& options, const Process& process) {
-  SHOAL_TRY(project, topic_project(options, process));
+Exit create_topic_project(fs::path directory, const Language& language, const TopicProjectOptions& options,
+                          const Process& process) {
+  SHOAL_TRY(project, topic_project(options, language, process));
   const std::string& name = project.placeholders.at("@name@");
   if (directory.empty()) directory = options.topic;
-  SHOAL_TRYV(write_project(directory, "topic-template", project.placeholders));
+  SHOAL_TRYV(
+      write_project(directory, language, {"topic-template", language.topic_template}, project.placeholders));
   for (const std::string& warning : project.warnings) report("warning: " + warning);
-  std::cout << project.summary << "\nCreated a project with the entity type `" << name
-            << "`. Build and run it:\n"
+  std::cout << project.summary << "\nCreated a project with the entity type `" << name << "`. Run it:\n"
             << "  shoal dev module " << double_quoted(directory.string()) << "\n"
             << "Then see your data from another terminal:\n"
             << "  shoal entity list " << name << " --states\n";
@@ -158,13 +164,16 @@ void add_new_command(const Command& root) {
   command.option("directory", directory, "A new or empty directory (default with --from-topic: TOPIC)")
       .not_empty()
       .form("DIR");
+  auto& is_python = command.state<bool>();
+  command.flag("--python", is_python, "Write the project in Python instead of C++");
   const TopicProjectOptions& options = add_topic_options(command);
   command.footer(
       "The project uses the SDK that was installed or built with this program. Sampling commits no offsets,\n"
       "and no secret is written into the project.");
   command.action([&, command] {
-    return options.topic.empty() ? create_counter_project(directory)
-                                 : create_topic_project(directory, options, command.process());
+    const Language& language = is_python ? python_language : cpp_language;
+    return options.topic.empty() ? create_counter_project(directory, language)
+                                 : create_topic_project(directory, language, options, command.process());
   });
 }
 

@@ -17,17 +17,19 @@ namespace {
 
 bool is_source(const std::filesystem::path& file) {
   constexpr std::array extensions{".c",   ".cc", ".cmake", ".cpp", ".cxx", ".h",     ".hh", ".hpp",
-                                  ".hxx", ".in", ".inc",   ".inl", ".ipp", ".proto", ".tpp"};
+                                  ".hxx", ".in", ".inc",   ".inl", ".ipp", ".proto", ".py", ".tpp"};
   const std::string name = file.filename().string();
-  return name == "CMakeLists.txt" ||
+  return name == "CMakeLists.txt" || name == "pyproject.toml" ||
          (!name.starts_with('.') && std::ranges::count(extensions, file.extension().string()) > 0);
 }
 
 bool may_hold_sources(const std::filesystem::path& directory) {
   const std::string name = directory.filename().string();
+  constexpr std::array generated{"build", "CMakeFiles", "__pycache__", "site-packages"};
   std::error_code ignored;
-  return !name.starts_with('.') && name != "build" && name != "CMakeFiles" &&
-         !std::filesystem::exists(directory / "CMakeCache.txt", ignored);
+  return !name.starts_with('.') && std::ranges::count(generated, name) == 0 &&
+         !std::filesystem::exists(directory / "CMakeCache.txt", ignored) &&
+         !std::filesystem::exists(directory / "pyvenv.cfg", ignored);
 }
 
 Error not_watched(const std::filesystem::path& directory) {

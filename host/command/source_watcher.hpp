@@ -1,6 +1,7 @@
 #pragma once
-// SourceWatcher detects when a source code file or a CMake file under a directory is saved, even by an editor
-// that saves by renaming a temporary file. It skips hidden directories and build directories. [main]
+// SourceWatcher detects when a source code file or a build file under a directory is saved, even by an editor
+// that saves by renaming a temporary file. It skips hidden directories, build directories and Python's
+// virtual environments. [main]
 
 #include <filesystem>
 #include <map>

@@ -103,7 +103,8 @@ class ShapeComparison {
           std::ranges::count(read.removed, member.name) == 0) {
         return fmt::format("{} lacks '{}'{}", path, member.name,
                            stored.kind == "object"
-                               ? ", which needs SHOAL_REMOVED if it is gone, or its former encoded name"
+                               ? ", which needs SHOAL_REMOVED if it is gone (in Python: removed=[...] "
+                                 "on an entity, __removed__ in another class), or its former encoded name"
                                : "");
       }
       if (same == nullptr || !member.shape || !same->shape) continue;
@@ -115,7 +116,9 @@ class ShapeComparison {
     for (const Member& member : read.members) {
       const Member* former = member_named(stored, member.name);
       if (is_strict_ && member.required && (former == nullptr || !former->required))
-        return fmt::format("{} requires '{}', which needs SHOAL_DEFAULTED if it is new", path, member.name);
+        return fmt::format(
+            "{} requires '{}', which needs SHOAL_DEFAULTED if it is new (in Python: a default value)", path,
+            member.name);
     }
     return "";
   }

@@ -13,3 +13,9 @@ foreach(session first_module tutorial recipes)
     LABELS process TIMEOUT 3600 RESOURCE_LOCK port_8558 REQUIRED_FILES ${CMAKE_BINARY_DIR})
 endforeach()
 shoal_full_tier(docs.recipes)
+
+add_test(NAME docs.python_tutorial
+         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_python_tutorial.py)
+set_tests_properties(docs.python_tutorial PROPERTIES
+  LABELS process TIMEOUT 1200 RESOURCE_LOCK port_8558
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>")

@@ -62,7 +62,7 @@ target_sources(fuzz_management_member PRIVATE ${PROJECT_SOURCE_DIR}/host/feature
 shoal_fuzz_target(management_request shoal_routes)
 shoal_fuzz_target(management_tokens shoal_routes)
 shoal_fuzz_target(message_structs shoal_base nlohmann_json::nlohmann_json)
-set(struct_sources cpp_names.cpp message_structs.cpp shape.cpp)
+set(struct_sources code_names.cpp language.cpp message_structs.cpp shape.cpp)
 list(TRANSFORM struct_sources PREPEND ${PROJECT_SOURCE_DIR}/host/command/scaffold/)
 target_sources(fuzz_message_structs PRIVATE ${struct_sources})
 shoal_fuzz_target(module_bundle shoal_module_input)

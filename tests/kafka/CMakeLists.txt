@@ -222,6 +222,9 @@ shoal_kafka_test(new_json TIMEOUT 1800 COMMAND test_new.py Json)
 shoal_kafka_test(new_registry TIMEOUT 1800 COMMAND test_new.py Registry)
 set_property(TEST kafka.new kafka.new_json kafka.new_registry PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry>)
+shoal_kafka_test(new_python TIMEOUT 1800 COMMAND test_new.py JsonInPython RegistryInPython)
+set_property(TEST kafka.new_python PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+             SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>)
 shoal_kafka_test(nexmark TIMEOUT 2400)
 set_property(TEST kafka.nexmark PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_NEXMARK_MODULE=$<TARGET_FILE:nexmark>)

@@ -2,6 +2,7 @@
 
 Method: projects are generated from a real broker, built with warnings as errors, tested and run. Their
 entities' states are compared with the records. `Registry` uses Apicurio and Confluent's serializers.
+The classes `…InPython` repeat the cases with --python.
 """
 
 import collections
@@ -11,6 +12,7 @@ import decimal
 import gzip
 import itertools
 import json
+import keyword
 import os
 import pathlib
 import re
@@ -39,6 +41,8 @@ def record_schema(name, /, **fields):
 
 
 class ProjectCase(SecureCase):
+    language_options = ()
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -58,7 +62,7 @@ class ProjectCase(SecureCase):
 
     def new(self, topic, *options, bootstrap=None, timeout="2m", code=0):
         command = [self.program, "new", "--from-topic", topic, "--bootstrap", bootstrap or self.bootstrap]
-        command += ["--timeout", timeout, *options]
+        command += ["--timeout", timeout, *self.language_options, *options]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertEqual(code, done.returncode, done.stderr)
         self.assertEqual(code == 0, (self.folder / topic).exists())
@@ -84,9 +88,12 @@ class ProjectCase(SecureCase):
         code, lines, errors = host.shoal(*show)
         self.assertEqual(0, code, errors)
         self.assertEqual(0, host.stop())
+        self.run_tests_of(project)
+        return {line["id"]: line["state"] for line in map(json.loads, lines.splitlines())}
+
+    def run_tests_of(self, project):
         for command in (["cmake", "--build", "."], ["ctest", "--output-on-failure", "--no-tests=error"]):
             subprocess.run(command, cwd=project / "build/dev", check=True)
-        return {line["id"]: line["state"] for line in map(json.loads, lines.splitlines())}
 
 
 class Sampling(ProjectCase):
@@ -249,6 +256,50 @@ class Registry(ProjectCase):
         self.assertNotRegex(output + self.text_of("secured"), f"t0ken|{PASSWORD}")
         secrets = dict(zip(re.findall(r"SHOAL_\w+", output), (PASSWORD, "t0ken"), strict=True))
         self.assertEqual({"page": "home"}, self.run_project(output, 1, **secrets)["7"]["last"])
+
+
+class InPython(ProjectCase):
+    language_options = ("--python",)
+
+    @classmethod
+    def setUpClass(cls):
+        sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "python"))
+        import environment
+
+        cls.python = environment.activate()
+        super().setUpClass()
+
+    def run_tests_of(self, project):
+        subprocess.run([self.python, "-m", "pytest", "-q"], cwd=project, check=True)
+
+
+class JsonInPython(InPython, Json):
+    def test_hostile_names_and_long_keys(self):
+        names = [*keyword.kwlist, *keyword.softkwlist, "int", "str", "list", "datetime", "msgspec", "self"]
+        names += ["entity_id", "event_time", "__init__", "mro", "1st", "", "a-b", "a_b", "aB", "class_"]
+        names += ["größe", "名前", "🐟", "\u2028", "\x7f", "it's", "??/", "{0}", "@name@", "#"]
+        value = {name: number for number, name in enumerate(names)}
+        value |= {name: {name: [[1.5]]} for name in ("none", "any", "literal", "nonFinite", "entity")}
+        value |= {"flags": [True], "holes": [None, "a"], "big": 2**64 - 1, "by_id": {"17": {"n": 1}}, "o": {}}
+        value |= {"mixed": [1, {"a": None}], "scalars": [True, 1.5, "a"], "reals": [1.5, "NaN"], "null": None}
+        value |= {"date": "2013-01-31", "local": "2013-01-31T05:40:00", "zoned": "2013-01-31T05:40:00+01:00"}
+        value |= {"loose": "2013-01-31 05:40+01", "until": "9999-12-31T23:59:59.9999999Z"}
+        omitted = dict.fromkeys(["nul\0", '"""\nraise', "\\"], 1)
+        self.fill("import", 2, [(struct.pack(">q", -5), value | omitted), (struct.pack(">q", 7), {})])
+        output = self.new("import")
+        self.assertIn("omitted fields: 3; the comments in messages.py", output)
+        states = {key: state["last"] for key, state in self.run_project(output, 2).items()}
+        self.assertEqual({"-5": value, "7": dict.fromkeys(value)}, states)
+
+    def test_the_first_id_field_that_is_set(self):
+        values = [{"from": {"id": 0}, "name": "x"}, {"from": {}, "name": "anne"}, {"name": ""}]
+        self.fill("ids", 1, [(None, value) for value in values])
+        output = self.new("ids", "--id-field", "from.id", "--id-field", "name")
+        self.assertEqual({"0", "anne", "unknown"}, set(self.run_project(output, 3)))
+
+
+class RegistryInPython(InPython, Registry):
+    pass
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ MessageStructs::Message MessageStructs::add(const std::string& name, const Shape
   add_members(root, shape);
   Message message{root.name, root.example};
   std::vector<IdAccess> ids;
-  find_ids(root, {}, ids);
+  find_ids(root, {.expression = language_.self}, ids);
   for (const IdAccess& id : ids) {
     if (message.id_choices.size() < id_choices_max) message.id_choices.push_back(id.path);
   }
@@ -48,29 +48,31 @@ MessageStructs::Message MessageStructs::add(const std::string& name, const Shape
     message.id_fields.push_back(path);
     if (!can_lack_id) continue;
     can_lack_id = !id->conditions.empty();
-    const std::string guard = can_lack_id ? fmt::format("if ({}) ", fmt::join(id->conditions, " && ")) : "";
-    root.id_function += fmt::format("    {}return {};\n", guard, id->expression);
+    root.id_function +=
+        can_lack_id ? language_.return_id_if(id->expression,
+                                             fmt::to_string(fmt::join(id->conditions, language_.conjunction)))
+                    : language_.return_id(id->expression);
   }
-  if (can_lack_id && !id_fields_.empty())
-    root.id_function += "    return \"unknown\";  // an empty id would make the record a dead letter\n";
+  if (can_lack_id && !id_fields_.empty()) root.id_function += language_.return_unknown;
   structs_.push_back(std::move(root));
   return message;
 }
 
-void MessageStructs::find_ids(const Struct& owner, const IdAccess& prefix, std::vector<IdAccess>& found) {
+void MessageStructs::find_ids(const Struct& owner, const IdAccess& prefix,
+                              std::vector<IdAccess>& found) const {
   for (const Member& member : owner.members) {
     const Type& type = member.type;
     IdAccess id{prefix.path + member.field, prefix.expression + member.name, prefix.conditions};
-    if (type.is_optional) id.conditions.push_back(id.expression);
-    const std::string inside = id.expression + (type.is_optional ? "->" : ".");
-    const std::string value = (type.is_optional ? "*" : "") + id.expression;
+    if (type.is_optional) id.conditions.push_back(language_.is_set(id.expression));
+    const std::string inside = id.expression + (type.is_optional ? language_.optional_access : ".");
+    const std::string value = type.is_optional ? language_.value_of(id.expression) : id.expression;
     if (type.nested != nullptr) {
       find_ids(*type.nested, {id.path + ".", inside, id.conditions}, found);
     } else if (type.kind == Shape::Kind::text) {
-      id.conditions.push_back("!" + inside + "empty()");
+      id.conditions.push_back(language_.is_not_empty(value, inside));
       found.push_back({id.path, value, id.conditions});
     } else if (is_integer_kind(type.kind)) {
-      found.push_back({id.path, "std::to_string(" + value + ")", id.conditions});
+      found.push_back({id.path, language_.to_text(value), id.conditions});
     }
   }
 }
@@ -91,22 +93,22 @@ void MessageStructs::add_members(Struct& target, const Shape& shape) {
       return omitted_because(fmt::format("a struct has at most {} fields", detail::field_count_max));
     if (field.size() > field_name_bytes_max || field.find('\0') != std::string::npos)
       return omitted_because("its name is too long, or contains a null character");
+    if (language_.is_python() && OrderedJson(field).dump() != '"' + field + '"')
+      return omitted_because("msgspec allows no quote, backslash or control character in a name");
     return type_of(field, value, Position::by_value);
   };
   open_.emplace_back(&shape, &target);
-  CppScope scope;
+  NameScope scope(language_);
   std::vector<std::string> examples;
   for (const auto& [field, value] : fields) {
     if (const Result<Type> found = member_type(field, value)) {
       const Type& type = found.value();
       target.members.push_back({field, scope.add_member(field), type});
-      target.declarations += fmt::format("  {} {}{};\n", type.name, target.members.back().name,
-                                         type.is_optional ? "" : initializer_of(type.kind));
+      target.declarations += declaration_of(target.members.back());
       examples.push_back(OrderedJson(field).dump() + ":" + type.example);
     } else if (++target.omitted_count <= omission_comments_max) {
       target.declarations +=
-          fmt::format("  // {} is omitted: {}.\n", cpp_literal(field.substr(0, field_name_bytes_max)),
-                      found.error().message);
+          language_.omission(cpp_literal(field.substr(0, field_name_bytes_max)), found.error().message);
     }
   }
   target.example = fmt::format("{{{}}}", fmt::join(examples, ","));
@@ -121,7 +123,7 @@ MessageStructs::Type MessageStructs::type_of(const std::string& field, const Sha
                   : plain_type_of(field, shape, shape.is_optional() ? Position::by_value : position);
   --depth_;
   if (shape.is_optional()) {
-    type.name = "std::optional<" + type.name + ">";
+    type.name = language_.optional(type.name);
     type.is_optional = true;
   }
   return type;
@@ -129,21 +131,22 @@ MessageStructs::Type MessageStructs::type_of(const std::string& field, const Sha
 
 MessageStructs::Type MessageStructs::plain_type_of(const std::string& field, const Shape& shape,
                                                    Position position) {
+  const bool parses_times = !language_.is_python() || shape.has_strict_times();
   switch (const Shape::Kind kind = shape.kind()) {
     case Shape::Kind::boolean:
       return Type{kind, "bool", "true"};
     case Shape::Kind::integer:
-      return Type{kind, "std::int64_t", example_id};
+      return Type{kind, language_.integer, example_id};
     case Shape::Kind::unsigned_integer:
-      return Type{kind, "std::uint64_t", example_id};
+      return Type{kind, language_.unsigned_integer, example_id};
     case Shape::Kind::real:
-      return Type{kind, "double", "1.5"};
+      return Type{kind, shape.may_be_non_finite() ? language_.real_or_non_finite : language_.real, "1.5"};
     case Shape::Kind::text:
-      return Type{kind, "std::string", cpp_literal(example_id)};
+      return Type{kind, language_.text, cpp_literal(example_id)};
     case Shape::Kind::date:
-      return Type{kind, "std::chrono::sys_days", R"("2013-01-31")"};
+      return Type{kind, parses_times ? language_.date : language_.text, R"("2013-01-31")"};
     case Shape::Kind::time:
-      return Type{kind, "Time", R"("2013-01-31T05:40:00Z")"};
+      return Type{kind, parses_times ? language_.time : language_.text, R"("2013-01-31T05:40:00Z")"};
     case Shape::Kind::array:
       return container_type_of(field, shape);
     case Shape::Kind::object:
@@ -165,7 +168,8 @@ MessageStructs::Type MessageStructs::variant_type_of(const Shape& shape) {
     names.push_back(type.name);
     example = type.example;
   }
-  return Type{Shape::Kind::variant, fmt::format("std::variant<{}>", fmt::join(names, ", ")), example};
+  return Type{Shape::Kind::variant,
+              language_.variant(fmt::to_string(fmt::join(names, language_.variant_separator))), example};
 }
 
 MessageStructs::Type MessageStructs::container_type_of(const std::string& field, const Shape& shape) {
@@ -173,10 +177,8 @@ MessageStructs::Type MessageStructs::container_type_of(const std::string& field,
   const bool is_array = kind == Shape::Kind::array;
   const Type element =
       type_of(field + " item", shape.elements(), is_array ? Position::in_vector : Position::by_value);
-  if (!is_array)
-    return Type{kind, "std::map<std::string, " + element.name + ">", "{\"key\":" + element.example + "}"};
-  // The SDK cannot decode a std::vector<bool>.
-  return Type{kind, (element.name == "bool" ? "std::deque<" : "std::vector<") + element.name + ">",
+  if (!is_array) return Type{kind, language_.map(element.name), "{\"key\":" + element.example + "}"};
+  return Type{kind, element.name == "bool" ? language_.list_of_booleans : language_.list(element.name),
               "[" + element.example + "]"};
 }
 
@@ -206,7 +208,28 @@ const std::string& MessageStructs::name_of(Struct& target) {
   return target.name;
 }
 
-std::string MessageStructs::code() const {
+std::string MessageStructs::declaration_of(const Member& member) const {
+  const Type& type = member.type;
+  if (!language_.is_python())
+    return fmt::format("  {} {}{};\n", type.name, member.name,
+                       type.is_optional ? "" : initializer_of(type.kind));
+  if (member.name == member.field)
+    return fmt::format("    {}: {}{}\n", member.name, type.name, type.is_optional ? " = None" : "");
+  return fmt::format("    {}: {} = msgspec.field({}name={})\n", member.name, type.name,
+                     type.is_optional ? "default=None, " : "", python_literal(member.field));
+}
+
+std::string MessageStructs::python_code() const {
+  std::string code;
+  for (const Struct& one : structs_) {
+    code += fmt::format("\n\nclass {}(msgspec.Struct, kw_only=True):\n{}", one.name, one.declarations);
+    if (one.members.empty()) code += "    pass\n";
+    if (!one.id_function.empty()) code += "\n    def entity_id(self) -> str:\n" + one.id_function;
+  }
+  return code;
+}
+
+std::string MessageStructs::cpp_code() const {
   std::string code;
   for (const Struct& one : structs_) {
     if (one.needs_declaration) code += fmt::format("\nstruct {};\n", one.name);

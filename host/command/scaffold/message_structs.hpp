@@ -1,6 +1,6 @@
 #pragma once
-// MessageStructs generates the C++ structs that decode records of given shapes. A value without a fixed type
-// becomes a shoal::Any. A field that a struct cannot have is omitted with a comment, so decoding skips it.
+// MessageStructs generates the structs that decode records of given shapes. A value without a fixed type
+// becomes an Any. A field that a struct cannot have is omitted with a comment, so decoding skips it.
 
 #include <cstddef>
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/command/scaffold/cpp_names.hpp"
+#include "host/command/scaffold/code_names.hpp"
 #include "host/command/scaffold/shape.hpp"
 #include "shoal/base/result.hpp"
 
@@ -28,12 +28,13 @@ class MessageStructs {
   };
 
   // `id_fields` are dotted paths. If there are any, a message's `entity_id` returns the first that is set.
-  explicit MessageStructs(std::vector<std::string> id_fields) : id_fields_(std::move(id_fields)) {}
+  MessageStructs(const Language& language, std::vector<std::string> id_fields)
+      : language_(language), id_fields_(std::move(id_fields)), scope_(language) {}
 
   // Adds a message's struct, and those of its fields.
   Message add(const std::string& name, const Shape& shape);
 
-  std::string code() const;
+  std::string code() const { return language_.is_python() ? python_code() : cpp_code(); }
   std::size_t omitted_count() const;
 
  private:
@@ -68,7 +69,7 @@ class MessageStructs {
   };
   enum class Position : std::uint8_t { by_value, in_vector };
 
-  static Type any_type() { return {Shape::Kind::mixed, "shoal::Any", R"({"any":[1]})"}; }
+  Type any_type() const { return {Shape::Kind::mixed, language_.any, R"({"any":[1]})"}; }
   Type type_of(const std::string& field, const Shape& shape, Position position);
   Type plain_type_of(const std::string& field, const Shape& shape, Position position);
   Type variant_type_of(const Shape& shape);
@@ -77,10 +78,14 @@ class MessageStructs {
   void add_members(Struct& target, const Shape& shape);
   bool leads_to_id(const std::string& field) const;
   const std::string& name_of(Struct& target);
-  static void find_ids(const Struct& owner, const IdAccess& prefix, std::vector<IdAccess>& found);
+  void find_ids(const Struct& owner, const IdAccess& prefix, std::vector<IdAccess>& found) const;
+  std::string declaration_of(const Member& member) const;
+  std::string cpp_code() const;
+  std::string python_code() const;
 
+  const Language& language_;
   std::vector<std::string> id_fields_;
-  CppScope scope_;
+  NameScope scope_;
   std::deque<Struct> structs_;                          // each follows those that it contains
   std::vector<std::pair<const Shape*, Struct*>> open_;  // the structs that are being generated
   std::size_t depth_ = 0;

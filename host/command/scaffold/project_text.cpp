@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "host/command/scaffold/code_names.hpp"
 #include "host/command/scaffold/connection.hpp"
-#include "host/command/scaffold/cpp_names.hpp"
 #include "host/command/scaffold/message_structs.hpp"
 
 namespace shoal::command {
@@ -23,14 +23,17 @@ std::string project_name_of(const std::string& topic) {
 }
 
 // Splits a long text into several literals, preferably after a comma.
-std::string example_literals(std::string_view json) {
+std::string example_literals(std::string_view json, const Language& language) {
   std::string literals;
   while (!json.empty()) {
     const std::size_t comma = json.find(',', example_line_bytes);
     const std::string line(json.substr(0, comma == std::string_view::npos ? comma : comma + 1));
     const bool is_plain =
         std::ranges::all_of(line, [](char one) { return one >= ' ' && one <= '~' && one != ')'; });
-    literals += "\n        " + (is_plain ? "R\"(" + line + ")\"" : cpp_literal(line));
+    literals += "\n        ";
+    literals += language.is_python() ? python_literal(line)
+                : is_plain           ? "R\"(" + line + ")\""
+                                     : cpp_literal(line);
     json.remove_prefix(line.size());
   }
   return literals;
@@ -38,8 +41,9 @@ std::string example_literals(std::string_view json) {
 
 class ProjectWriter {
  public:
-  ProjectWriter(const kafka::TopicSample& sample, const std::vector<std::string>& id_fields)
-      : sample_(sample), id_fields_(id_fields), structs_(id_fields) {}
+  ProjectWriter(const kafka::TopicSample& sample, const Language& language,
+                const std::vector<std::string>& id_fields)
+      : sample_(sample), language_(language), id_fields_(id_fields), structs_(language, id_fields) {}
 
   Result<ProjectText> write(const RegistryCall& registry) && {
     SHOAL_TRY(values, profile_values(sample_, registry));
@@ -48,6 +52,8 @@ class ProjectWriter {
         fmt::format("Sampled {} records of topic {} (partitions: {}, values: {}, ", sample_.records.size(),
                     sample_.topic, sample_.partition_count, values.uses_registry ? "registry" : "JSON");
     text("name") = project_name_of(sample_.topic);
+    text("module") = language_.module_path(text("name"));
+    text("node") = language_.node_keys;
     text("topic") = sample_.topic;
     text("id") = id_fields_.empty() ? "key" : "message";
     add_messages(values);
@@ -63,7 +69,7 @@ class ProjectWriter {
     // This message also gets the record types that the sample has missed.
     if (has_several) values.shapes.try_emplace("");
     if (values.uses_registry) text("source") += "format = \"registry\"\n";
-    CppScope names;
+    NameScope names(language_);
     names.add("get", "_");
     for (const auto& [type, shape] : values.shapes) {
       const std::string name =
@@ -81,21 +87,19 @@ class ProjectWriter {
     text("structs") = structs_.code();
     if (const std::size_t count = structs_.omitted_count(); count > 0)
       project_.warnings.push_back(
-          fmt::format("omitted fields: {}; the comments in messages.hpp say why", count));
+          fmt::format("omitted fields: {}; the comments in {} say why", count, language_.messages_file));
   }
 
   void add_message(const std::string& name, const std::string& member,
                    const MessageStructs::Message& message) {
-    text("members") += fmt::format("  std::optional<{}> {};\n", message.struct_name, member);
+    text("members") += language_.state_member(message.struct_name, member);
     text("fields") += ", " + member;
-    text("handlers") += fmt::format(
-        "\n  void on(shoal::Context&, const {}& message) {{\n    ++records;\n    {} = message;\n  }}\n",
-        message.struct_name, member);
+    text("handlers") += language_.handler(message.struct_name, member, name);
     text("declarations") +=
         fmt::format("\n                 .on<{}, void>(\"{}\", shoal::json)", message.struct_name, name);
     const bool has_id = id_fields_.empty() || !message.id_fields.empty();
-    text("checks") += fmt::format("  check(\"{}\", \"{}\",{});\n", name, has_id ? example_id : "unknown",
-                                  example_literals(message.example));
+    text("checks") +=
+        language_.check(name, has_id ? example_id : "unknown", example_literals(message.example, language_));
     found_id_fields_.insert(message.id_fields.begin(), message.id_fields.end());
     for (const std::string& choice : message.id_choices) id_choices_.insert(cpp_literal(choice));
   }
@@ -137,6 +141,7 @@ class ProjectWriter {
   }
 
   const kafka::TopicSample& sample_;
+  const Language& language_;
   const std::vector<std::string>& id_fields_;
   MessageStructs structs_;
   std::set<std::string> found_id_fields_;
@@ -146,9 +151,9 @@ class ProjectWriter {
 
 }  // namespace
 
-Result<ProjectText> project_text(const kafka::TopicSample& sample, const std::vector<std::string>& id_fields,
-                                 const RegistryCall& registry) {
-  return ProjectWriter(sample, id_fields).write(registry);
+Result<ProjectText> project_text(const kafka::TopicSample& sample, const Language& language,
+                                 const std::vector<std::string>& id_fields, const RegistryCall& registry) {
+  return ProjectWriter(sample, language, id_fields).write(registry);
 }
 
 }  // namespace shoal::command

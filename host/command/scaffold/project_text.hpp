@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "host/command/scaffold/language.hpp"
 #include "host/command/scaffold/topic_profile.hpp"
 #include "host/kafka/topic_sample.hpp"
 #include "shoal/base/result.hpp"
@@ -21,7 +22,7 @@ struct ProjectText {
 };
 
 // Without `id_fields`, the keys are the ids. Fails if the records are not recognized, or have no ids.
-Result<ProjectText> project_text(const kafka::TopicSample& sample, const std::vector<std::string>& id_fields,
-                                 const RegistryCall& registry);
+Result<ProjectText> project_text(const kafka::TopicSample& sample, const Language& language,
+                                 const std::vector<std::string>& id_fields, const RegistryCall& registry);
 
 }  // namespace shoal::command

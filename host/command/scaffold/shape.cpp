@@ -38,6 +38,21 @@ Shape::Kind kind_of_text(const std::string& text) {
   return text.find(':') == std::string::npos ? Shape::Kind::date : Shape::Kind::time;
 }
 
+// Requires: the text is a date or a time.
+bool is_strict_time(std::string_view text) {
+  // More than six decimals are rounded, which could leave the year 9999.
+  if (text.starts_with("0000") ||
+      (text.starts_with("9999") && text.find(".999999") != std::string_view::npos))
+    return false;
+  const std::size_t colon = text.find(':');
+  if (colon == std::string_view::npos) return true;
+  const std::string_view after_minutes = text.substr(colon + 3);
+  const std::size_t zone = after_minutes.find_first_of("+-");
+  return after_minutes.starts_with(':') && !after_minutes.starts_with(":60") &&
+         after_minutes.find(',') == std::string_view::npos &&
+         (zone == std::string_view::npos || after_minutes.rfind(':') > zone);
+}
+
 }  // namespace
 
 void Shape::add_value(const OrderedJson& value) {
@@ -54,7 +69,10 @@ void Shape::add_value(const OrderedJson& value) {
     kinds_.insert(Kind::real);
   } else if (const auto* text = value.get_ptr<const std::string*>()) {
     const bool is_non_finite = *text == "NaN" || *text == "Infinity" || *text == "-Infinity";
-    if (!is_non_finite || !kinds_.contains(Kind::real)) kinds_.insert(kind_of_text(*text));
+    const Kind kind = is_non_finite && kinds_.contains(Kind::real) ? Kind::real : kind_of_text(*text);
+    kinds_.insert(kind);
+    if (kind == Kind::real) may_be_non_finite_ = true;
+    if ((kind == Kind::date || kind == Kind::time) && !is_strict_time(*text)) has_loose_time_ = true;
   } else {
     kinds_.insert(value.is_array() ? Kind::array : Kind::object);
     values_.push_back(&value);
@@ -97,6 +115,7 @@ void Shape::add_type(const OrderedJson& type, Schema schema) {
     kinds_.insert(format == "uint64" ? Kind::unsigned_integer : Kind::integer);
     has_negative_ = has_negative_ || format != "uint64";
   } else if (type == "number") {
+    may_be_non_finite_ = true;
     kinds_.insert(Kind::real);
   } else if (type == "string") {
     kinds_.insert(format == "date-time" ? Kind::time : format == "date" ? Kind::date : Kind::text);
@@ -127,6 +146,7 @@ std::vector<Shape> Shape::alternatives() const {
     shape.kinds_.insert(is_string ? Kind::text : kind);
     shape.has_negative_ = has_negative_;
   }
+  shapes[1].may_be_non_finite_ = may_be_non_finite_ && shapes[2].kinds_.empty();
   std::erase_if(shapes, [](const Shape& shape) { return shape.kinds_.empty(); });
   return shapes;
 }

@@ -19,7 +19,7 @@ class Shape {
  public:
   enum class Kind : std::uint8_t {
     unknown,  // nothing but null has been seen
-    mixed,    // no C++ type accepts all values
+    mixed,    // no single type accepts all values
     variant,  // scalars of different types
     boolean,
     integer,
@@ -41,6 +41,10 @@ class Shape {
   std::vector<Shape> alternatives() const;
   // A field is optional unless its schemas require it, because a sample cannot prove that it is always there.
   bool is_optional() const { return is_optional_; }
+  // Whether a real may be one of the strings "NaN", "Infinity" and "-Infinity".
+  bool may_be_non_finite() const { return may_be_non_finite_; }
+  // Whether the dates or times all have one form of RFC 3339, within the range of Python's datetime.
+  bool has_strict_times() const { return !has_loose_time_ && kinds_.size() == 1; }
   // The name that a schema gives to the object; may be empty.
   std::string title() const;
 
@@ -68,6 +72,8 @@ class Shape {
   std::set<Kind> kinds_;
   bool is_optional_ = false;
   bool has_negative_ = false;
+  bool may_be_non_finite_ = false;
+  bool has_loose_time_ = false;
   // Only those of arrays and objects.
   std::vector<const OrderedJson*> values_;
   std::vector<Schema> schemas_;

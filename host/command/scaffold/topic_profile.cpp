@@ -168,7 +168,8 @@ Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const Regi
     return error(
         ErrorCode::refused,
         "topic {}: {} of {} sampled values are neither JSON objects nor records of a schema registry "
-        "({})\nomit --from-topic, and receive them as shoal::Raw or write a format (docs/guide/formats.md)",
+        "({})\nomit --from-topic, and receive them as shoal::Raw (in Python: bytes), or write a format "
+        "(docs/guide/formats.md)",
         sample.topic, invalid_count, count, example);
   }
   if (invalid_count > 0)

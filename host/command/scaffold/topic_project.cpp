@@ -84,18 +84,20 @@ Result<RegistryReply> call_registry(modules::FormatConverter& converter, const T
   }
 }
 
-Result<ProjectText> sample_project(const TopicProjectOptions& options, const config::Config& config) {
+Result<ProjectText> sample_project(const TopicProjectOptions& options, const Language& language,
+                                   const config::Config& config) {
   const auto sample = kafka::sample_topic(config.kafka, options.topic, options.timeout);
   if (!sample && sample.error().code == ErrorCode::not_found) {
     return error(ErrorCode::not_found, "topic {} does not exist at {}: check its name and --bootstrap",
                  options.topic, config.kafka.bootstrap_servers);
   }
   if (!sample) return sample.error();
-  if (options.connection.registry_url.empty()) return project_text(sample.value(), options.id_fields, {});
+  if (options.connection.registry_url.empty())
+    return project_text(sample.value(), language, options.id_fields, {});
   SHOAL_TRY(copies, modules::TemporaryDirectory::make());
   SHOAL_TRY(format, load_registry_format(config.modules.at(0), copies.path()));
   modules::FormatConverter converter(format);
-  return project_text(sample.value(), options.id_fields,
+  return project_text(sample.value(), language, options.id_fields,
                       [&](RegistryRequest request, const kafka::SampledRecord& record) {
                         return call_registry(converter, options, request, record);
                       });
@@ -103,14 +105,15 @@ Result<ProjectText> sample_project(const TopicProjectOptions& options, const con
 
 }  // namespace
 
-Result<ProjectText> topic_project(TopicProjectOptions options, const Process& process) {
+Result<ProjectText> topic_project(TopicProjectOptions options, const Language& language,
+                                  const Process& process) {
   const auto connect = [&](Secrets secrets) {
     return connection_of(options.connection, Installation::of_this_program().modules / "registry.so",
                          process.working_directory, secrets);
   };
   SHOAL_TRY(config, load_connection(connect(Secrets::write), process));
   spdlog::set_level(spdlog::level::off);
-  SHOAL_TRY(project, sample_project(options, config));
+  SHOAL_TRY(project, sample_project(options, language, config));
   options.connection.bootstrap_servers = config.kafka.bootstrap_servers;
   const Connection connection = connect(Secrets::omit);
   project.placeholders["@connection@"] = connection.toml;

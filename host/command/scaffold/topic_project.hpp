@@ -21,6 +21,7 @@ struct TopicProjectOptions {
 };
 
 // The environment overrides the options, as it will override the project's configuration.
-Result<ProjectText> topic_project(TopicProjectOptions options, const Process& process);
+Result<ProjectText> topic_project(TopicProjectOptions options, const Language& language,
+                                  const Process& process);
 
 }  // namespace shoal::command

@@ -19,22 +19,18 @@ from broker import free_ports  # noqa: E402
 LINE_SECONDS = 240  # the first build, on a busy machine
 
 
-class EditedTemplate:
-    def __init__(self, shoal, build):
-        """`build`: the build folder from which the SDK is installed."""
+class EditedProject:
+    def __init__(self, shoal, source):
+        """The caller creates the folder `project`, with the file `source`."""
         self.shoal = shoal
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-edit-"))
         self.project = self.folder / "counter"
-        self.source = self.project / "counter.cpp"
+        self.source = self.project / source
         self.log = self.folder / "log"
         (self.port,) = free_ports(1)
         self.process = None
         self._lines = queue.Queue()
-        shutil.copytree(ROOT / "sdk" / "template", self.project)
-        install = ["cmake", "--install", build, "--component", "sdk", "--prefix", self.folder / "sdk"]
-        subprocess.run(install, check=True, stdout=subprocess.DEVNULL)
-        self.environment = {**os.environ, "SHOAL_SDK": str(self.folder / "sdk")}
-        self.environment["SHOAL_NODE__MANAGEMENT_PORT"] = str(self.port)
+        self.environment = {**os.environ, "SHOAL_NODE__MANAGEMENT_PORT": str(self.port)}
 
     def command(self, *options):
         return [self.shoal, "dev", "module", self.project, *options]
@@ -58,12 +54,12 @@ class EditedTemplate:
         return self._lines.get(timeout=LINE_SECONDS)
 
     def edit(self, *changes):
-        """Saves counter.cpp with each (old, new) replaced, by a rename as many editors do."""
+        """Saves the source with each (old, new) replaced, by a rename as many editors do."""
         text = self.source.read_text(encoding="utf-8")
         for old, new in changes:
             assert old in text, old
             text = text.replace(old, new)
-        temporary = self.project / ".counter.cpp.tmp"
+        temporary = self.project / ".source.tmp"
         temporary.write_text(text, encoding="utf-8")
         temporary.replace(self.source)
 
@@ -95,3 +91,13 @@ class EditedTemplate:
         if self.process is not None:
             self.stop()
         shutil.rmtree(self.folder, ignore_errors=True)
+
+
+class EditedTemplate(EditedProject):
+    def __init__(self, shoal, build):
+        """`build`: the build folder from which the SDK is installed."""
+        super().__init__(shoal, "counter.cpp")
+        shutil.copytree(ROOT / "sdk" / "template", self.project)
+        install = ["cmake", "--install", build, "--component", "sdk", "--prefix", self.folder / "sdk"]
+        subprocess.run(install, check=True, stdout=subprocess.DEVNULL)
+        self.environment["SHOAL_SDK"] = str(self.folder / "sdk")

@@ -52,8 +52,9 @@ class New(unittest.TestCase):
         self.assertEqual(1, users.count("testkit.cpp"))
         self.assertIn("counter_test.cpp", users)
 
-    def test_the_template_for_topics_is_installed(self):
-        self.assertTrue((self.prefix / "share/shoal/topic-template/.gitignore.in").exists())
+    def test_the_other_templates_are_installed(self):
+        self.assertTrue((self.prefix / "share/shoal/topic-template/cpp/.gitignore.in").exists())
+        self.assertTrue((self.prefix / "share/shoal/python-template/counter.py").exists())
 
     def test_only_an_empty_directory_is_filled(self):
         (self.folder / "mine").mkdir()

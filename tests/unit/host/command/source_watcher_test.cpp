@@ -42,6 +42,19 @@ TEST_F(WatchedProject, NoticesSourcesOnly) {
   EXPECT_TRUE(watcher.take_saves());
 }
 
+TEST_F(WatchedProject, NoticesPythonOutsideVirtualEnvironments) {
+  save("env/pyvenv.cfg");
+  SourceWatcher watcher = SourceWatcher::start(root_).value();
+  for (const char* file : {"src/a.py", "pyproject.toml"}) {
+    save(file);
+    EXPECT_TRUE(watcher.take_saves()) << file;
+  }
+  for (const char* file : {"env/a.py", "src/site-packages/a.py", "__pycache__/a.pyc", "a.shoal"}) {
+    save(file);
+    EXPECT_FALSE(watcher.take_saves()) << file;
+  }
+}
+
 TEST_F(WatchedProject, FollowsNewDirectories) {
   SourceWatcher watcher = SourceWatcher::start(root_).value();
   for (int round = 0; round < 2; ++round) {

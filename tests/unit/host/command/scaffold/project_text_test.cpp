@@ -26,7 +26,7 @@ struct SampledTopic {
 std::string with_schema(char id, const std::string& json) { return "\0\0\0\0"s + id + json; }
 
 // Returns the structs, the source and the warnings, or else the error.
-std::string generated(const SampledTopic& topic) {
+std::string generated(const SampledTopic& topic, const Language& language = cpp_language) {
   kafka::TopicSample sample{"orders", 1};
   for (const auto& value : topic.values) {
     const std::string& key = topic.keys[sample.records.size() % topic.keys.size()];
@@ -40,15 +40,17 @@ std::string generated(const SampledTopic& topic) {
     return RegistryReply{request == RegistryRequest::value_schema ? topic.schemas[id - 1]
                                                                   : std::string(bytes.substr(5))};
   };
-  auto project = project_text(sample, topic.id_fields, topic.schemas.empty() ? RegistryCall() : registry);
+  auto project =
+      project_text(sample, language, topic.id_fields, topic.schemas.empty() ? RegistryCall() : registry);
   if (!project) return "error: " + project.error().message;
   Placeholders& text = project.value().placeholders;
   return fmt::format("{}{}{}", text["@structs@"], text["@source@"],
                      fmt::join(project.value().warnings, "\n"));
 }
 
-std::string field_of(const std::string& first, const std::string& second) {
-  return generated({{"{\"f\":" + first + "}", "{\"f\":" + second + "}"}});
+std::string field_of(const std::string& first, const std::string& second,
+                     const Language& language = cpp_language) {
+  return generated({{"{\"f\":" + first + "}", "{\"f\":" + second + "}"}}, language);
 }
 
 TEST(ProjectText, AFieldIsWideEnoughForAllValues) {
@@ -63,6 +65,25 @@ TEST(ProjectText, AFieldIsWideEnoughForAllValues) {
   EXPECT_THAT(field_of("[]", "[1,null]"), HasSubstr("<std::vector<std::optional<std::int64_t>>> f;"));
   EXPECT_THAT(field_of(R"({"7":1})", R"({"8":0.5})"), HasSubstr("<std::map<std::string, double>> f;"));
   EXPECT_THAT(field_of(R"({"a":1})", R"({"newB":1})"), HasSubstr(R"((FValue, a, (new_b, "newB")))"));
+}
+
+TEST(ProjectText, APythonFieldIsWideEnoughForAllValues) {
+  EXPECT_THAT(field_of("1", "2.5", python_language), HasSubstr("f: float | None = None"));
+  EXPECT_THAT(field_of("2.5", R"("NaN")", python_language), HasSubstr("f: float | NonFinite | None"));
+  EXPECT_THAT(field_of("[1,null]", R"(["a"])", python_language), HasSubstr("f: list[int | str | None] |"));
+  EXPECT_THAT(field_of(R"({"from":1})", "{}", python_language),
+              HasSubstr(R"(from_: int | None = msgspec.field(default=None, name="from"))"));
+}
+
+TEST(ProjectText, ATimeThatPythonCannotParseIsAString) {
+  const auto beside_a_time = [](const std::string& text) {
+    return field_of(R"("2013-01-31T05:40:00Z")", '"' + text + '"', python_language);
+  };
+  EXPECT_THAT(beside_a_time("2013-01-31 05:40:00.5-01:00"), HasSubstr("f: datetime.datetime |"));
+  for (const char* text :
+       {"2013-01-31", "2013-01-31T05:40+01:00", "2013-01-31T05:40:00+01", "2016-12-31T23:59:60Z",
+        "2013-01-31T05:40:00,5", "0000-01-01T00:00:00Z", "9999-12-31T23:59:59.9999999Z"})
+    EXPECT_THAT(beside_a_time(text), HasSubstr("f: str |")) << text;
 }
 
 TEST(ProjectText, AValueWithoutAFixedTypeIsKeptAsItIs) {

@@ -1,4 +1,4 @@
-#include "host/command/scaffold/cpp_names.hpp"
+#include "host/command/scaffold/code_names.hpp"
 
 #include <fmt/core.h>
 
@@ -10,22 +10,6 @@ namespace shoal::command {
 namespace {
 
 constexpr std::size_t identifier_size_max = 48;
-
-// Keywords, lowercase macros, and the names that the SDK and the project's template use.
-constexpr std::string_view reserved_identifiers =
-    " alignas alignof and and_eq asm auto bitand bitor bool break case catch char char8_t char16_t char32_t"
-    " class co_await co_return co_yield compl concept const const_cast consteval constexpr constinit continue"
-    " contract_assert decltype default delete do double dynamic_cast else enum explicit export extern false"
-    " float for friend goto if inline int long mutable namespace new noexcept not not_eq nullptr operator or"
-    " or_eq private protected public register reinterpret_cast requires return short signed sizeof static"
-    " static_assert static_cast struct switch template this thread_local throw true try typedef typeid"
-    " typename typeof union unsigned using virtual void volatile wchar_t while xor xor_eq"
-    " errno linux math_errhandling sched_priority stderr stdin stdout unix"
-    " entity_id shoal_defaulted shoal_described shoal_fields shoal_removed shoal_transient Entity Get Time ";
-
-bool is_reserved_identifier(const std::string& name) {
-  return reserved_identifiers.find(" " + name + " ") != std::string_view::npos;
-}
 
 bool is_capital(char character) { return character >= 'A' && character <= 'Z'; }
 
@@ -47,12 +31,16 @@ std::string snake_case_name(std::string_view text, std::string_view fallback) {
   return name;
 }
 
-std::string CppScope::add_member(std::string_view text) {
-  const std::string name = snake_case_name(text, "field");
-  return is_reserved_identifier(name) ? add(name + "_", "") : add(name, "_");
+bool NameScope::is_reserved(const std::string& name) const {
+  return reserved_.find(" " + name + " ") != std::string_view::npos;
 }
 
-std::string CppScope::add_struct(std::string_view text) {
+std::string NameScope::add_member(std::string_view text) {
+  const std::string name = snake_case_name(text, "field");
+  return is_reserved(name) ? add(name + "_", "") : add(name, "_");
+}
+
+std::string NameScope::add_struct(std::string_view text) {
   std::string name;
   char previous = '_';
   for (const char character : snake_case_name(text, "value")) {
@@ -61,11 +49,11 @@ std::string CppScope::add_struct(std::string_view text) {
     previous = character;
   }
   // A name in capitals could be a macro.
-  if (is_reserved_identifier(name) || std::ranges::none_of(name, detail::is_lower)) name += "Value";
+  if (is_reserved(name) || std::ranges::none_of(name, detail::is_lower)) name += "Value";
   return add(name, "");
 }
 
-std::string CppScope::add(const std::string& name, std::string_view separator) {
+std::string NameScope::add(const std::string& name, std::string_view separator) {
   std::string unique = name;
   for (int number = 2; !names_.insert(unique).second; ++number)
     unique = fmt::format("{}{}{}", name, separator, number);
@@ -81,6 +69,17 @@ std::string cpp_literal(std::string_view text) {
     literal += code < ' ' || code > '~' ? fmt::format("\\{:03o}", code) : std::string(1, character);
   }
   return literal + '"';
+}
+
+std::string python_literal(std::string_view text) {
+  const char quote = text.find('"') == std::string_view::npos ? '"' : '\'';
+  std::string literal(1, quote);
+  for (const char character : text) {
+    const auto code = static_cast<unsigned char>(character);
+    if (character == quote || character == '\\') literal += '\\';
+    literal += code < ' ' || code == 0x7f ? fmt::format("\\x{:02x}", code) : std::string(1, character);
+  }
+  return literal + quote;
 }
 
 }  // namespace shoal::command
