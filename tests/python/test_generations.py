@@ -3,6 +3,7 @@ Method: variants of one scripted module in a real host."""
 
 import contextlib
 import os
+import select
 import subprocess
 import unittest
 from unittest import mock
@@ -34,16 +35,33 @@ class Generations(ScriptedCase):
         self.host.wait_equal(1, lambda: self.value("sys.modules['rules.eager'].NUMBER"), "the natural name")
 
     def test_a_replaced_generation_is_freed(self):
-        # A cache elsewhere keeps one of its functions, and `typing` caches one of its classes.
-        more = """import typing, weakref
-MODEL = Item(); Item.model = Item(); typing.Optional[Item]
-sys.cached, sys.models = lambda: 0, [weakref.ref(MODEL), weakref.ref(Item.model)]"""
+        more = """import atexit, typing, weakref
+MODEL = Item(); Item.model = Item(); typing.Optional[Item]; atexit.register(lambda: 0)
+sys.models = [weakref.ref(MODEL), weakref.ref(Item.model)]"""
         self.start(edition(1, more))
         alive = "[one() is not None for one in sys.models]"
         self.assertEqual([True, True], self.value(alive))
         self.shoal("module", "load", edition(2))
         self.shoal("module", "load", edition(3))
         self.host.wait_equal([False, False], lambda: self.value(alive), "the first models")
+        self.assertNotIn("stays in memory", self.host.log(1000))
+
+    def test_a_registered_callback_outlives_its_generation(self):
+        self.start(edition(1, "sys.callback = lambda: NUMBER"))
+        self.shoal("module", "load", edition(2))
+        self.shoal("module", "load", edition(3))
+        self.host.says("a replaced version stays in memory")
+        self.assertEqual(1, self.value("sys.callback()"))
+
+    def test_a_forked_child_ends_on_request_and_with_the_host(self):
+        fork = "import os, signal\nread, write = os.pipe()\n"
+        fork += "if not (child := os.fork()): os.write(write, b'x'); signal.pause()\nos.read(read, 1)\n"
+        self.start(bundle())
+        self.assertEqual(15, self.value(fork + "os.kill(child, 15)\nos.waitpid(child, 0)[1]"))
+        child = os.pidfd_open(self.value(fork + "child"))
+        self.addCleanup(os.close, child)
+        self.host.kill()
+        self.assertTrue(select.select([child], [], [], 60)[0], "it would hold the data directory's lock")
 
     def test_an_older_version_preserves_new_fields(self):
         newer = bundle(SOURCE.replace(": int = 0", ": int = 0\n    added: int = 0"))

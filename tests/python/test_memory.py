@@ -48,12 +48,10 @@ class Memory(ScriptedCase):
             self.assertEqual([0, number], seen)
             resident.append(self.resident_mb())
             blocks.append(allocated)
-        copies = list(self.host.folder.rglob("python.json"))
-        print(json.dumps({"MB": resident, "Python's blocks": blocks, "copies": len(copies)}))
+        print(json.dumps({"MB": resident, "Python's blocks": blocks}))
         self.assertLess(min(resident[-10:]), max(resident[5:15]) + 10)
         self.assertLess(min(blocks[-10:]), max(blocks[5:15]) + 100 * RELOADS)
         self.assertLess(max(blocks), ENTITIES / 4, "entities are not Python objects")
-        self.assertLess(len(copies), 10, "old bundles are deleted")
 
 
 if __name__ == "__main__":

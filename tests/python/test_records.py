@@ -3,13 +3,17 @@ Method: a host with a real broker, and records that are late, malformed or null.
 
 import json
 import pathlib
+import re
+import subprocess
 import unittest
 
 from scripted_case import DURABLE, ScriptedCase, bundle
 
+import environment
 import requirements
 import topics
 from broker import Broker
+from shoal_host import SHOAL
 
 CARDS = (pathlib.Path(__file__).parent / "unit/cards.py").read_text(encoding="utf-8")
 SINKS = ("out", "alerts", "turnover")
@@ -67,6 +71,13 @@ class Records(ScriptedCase):
         self.host.wait_equal(wanted, lambda: read("out"), "the echoes")
         self.host.wait_equal([(b"m", b"[10,2,2]", {})], lambda: read("turnover"), "the closed hour")
         self.host.wait(lambda: all(reason in letters() for reason in ("undecodable", "late")), letters)
+
+    def test_the_application_of_the_guide_is_valid(self):
+        page = (environment.ROOT / "docs/python/entities.md").read_text(encoding="utf-8")
+        source, application = re.findall(r"```(?:python|toml)\n(.*?)```", page, re.S)[:2]
+        file = pathlib.Path(bundle(source, name="flights")).with_name("app.toml")
+        file.write_text('kafka.bootstrap_servers = "localhost:1"\n' + application, encoding="utf-8")
+        subprocess.run([SHOAL, "check-config", "--config", file], check=True)
 
 
 if __name__ == "__main__":

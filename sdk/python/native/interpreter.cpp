@@ -1,5 +1,9 @@
 #include "interpreter.hpp"
 
+#include <pthread.h>
+#include <signal.h>
+#include <sys/prctl.h>
+
 #include <cstdlib>
 #include <mutex>
 
@@ -20,6 +24,14 @@ struct ThreadStatePin {
   PyThreadState* thread = PyEval_SaveThread();
 };
 
+// A forked child, as of `multiprocessing`, inherits the host's blocked signals and its locks on files.
+void prepare_forked_child() {
+  sigset_t none{};
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+}
+
 }  // namespace
 
 void start_interpreter() {
@@ -33,6 +45,7 @@ void start_interpreter() {
 #pragma GCC diagnostic pop
     Py_InitializeEx(0);  // the host handles signals
     PyEval_SaveThread();
+    ::pthread_atfork(nullptr, nullptr, prepare_forked_child);
   });
 }
 

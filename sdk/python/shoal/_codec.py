@@ -102,6 +102,8 @@ def prepare_type(annotation: object, user: str) -> inspect.Type:
             for field in one.fields:
                 if getattr(cls, field.name, ...) is field.default:
                     setattr(cls, field.name, _Default(field))
+        elif isinstance(getattr(one, "key_type", None), inspect.BoolType | inspect.TupleType):
+            raise TypeError(f"{user} has a dict whose keys JSON cannot hold: use str, int or a shoal.Map")
         elif isinstance(one, inspect.CustomType) and one.cls is not object:
             raise TypeError(
                 f"{user} has the type {one.cls.__name__}, which cannot be decoded: "

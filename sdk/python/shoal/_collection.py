@@ -9,7 +9,7 @@ import msgspec
 from ._codec import DECODE_ERRORS
 from ._errors import Status, refused
 from ._row_keys import KeyCodec, decode_parts
-from ._stored import RowCodec, Unknown, split_unknown
+from ._stored import RowCodec, Unknown, refuse_unknown, split_unknown
 from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, Row, Turn
 
 # Sorts after all keys of a collection.
@@ -41,7 +41,7 @@ class TurnRows:
                 if collection._codec.check_attributes:
                     collection._codec.check_attributes(value)
                 if (after := collection._codec.encode(value)) != before:
-                    collection._store(self.turn, key, after, unknown)
+                    collection._store(self.turn, key, value, after, unknown)
 
 
 def current_rows() -> TurnRows:
@@ -120,13 +120,13 @@ class Collection:
         # Assigning the object that was read is an update, which keeps its unknown fields.
         unknown = former[3] if former and former[1] is value else {}
         encoded = self._codec.encode(value)
-        self._store(rows.turn, key, encoded, unknown)
+        self._store(rows.turn, key, value, encoded, unknown)
         if former or type(value) not in IMMUTABLE:
             rows.values[key] = self, value, encoded, unknown
 
-    def _store(self, turn: Turn, key: bytes, encoded: bytes, unknown: Unknown) -> None:
+    def _store(self, turn: Turn, key: bytes, value: object, encoded: bytes, unknown: Unknown) -> None:
         try:
-            stored = self._codec.checked(encoded, unknown)
+            stored = self._codec.checked(value, encoded, unknown)
         except DECODE_ERRORS as error:
             raise TypeError(f"{self._label(key)} could not be loaded again: {error}") from None
         if status := turn._row_put(key, stored):
@@ -156,4 +156,6 @@ class Collection:
             unknown = split_unknown(self._codec.info, row and msgspec.msgpack.decode(row[1]))
         except DECODE_ERRORS:
             unknown = {}  # an undecodable row is replaced entirely
-        self._store(current_rows().turn, key, msgspec.msgpack.encode(msgspec.json.decode(json)), unknown)
+        value, encoded, undeclared = self._codec.decode(msgspec.msgpack.encode(msgspec.json.decode(json)))
+        refuse_unknown(undeclared)
+        self._store(current_rows().turn, key, value, encoded, unknown)

@@ -1,7 +1,9 @@
 """The functions through which the bridge and the testkit run an entity type. They raise if they fail."""
 
 import contextlib
+import dataclasses
 import re
+import typing
 from collections.abc import Callable, Iterator
 from types import ModuleType
 from typing import Any
@@ -13,6 +15,7 @@ from ._collection import Collection, TurnRows
 from ._entity import Entity, marked, members
 from ._errors import AskError, DecodeError, Status, refused
 from ._method import Method, Parameter
+from ._round_trip import check_round_trip
 from ._row_keys import decode_parts
 from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
 from ._turn import BYTES, JSON, Turn
@@ -58,7 +61,7 @@ class EntityType:
     def __init__(self, cls: type[Entity]) -> None:
         self.cls = cls
         self.name = cls.__type_name__
-        self._check_fields()
+        self._check_members()
         self.codec = StateCodec(cls)
         try:
             self.codec.check(self.initial_state())
@@ -171,13 +174,33 @@ class EntityType:
 
     # Turns.
 
-    def _check_fields(self) -> None:
+    def _check_members(self) -> None:
         for field in msgspec.structs.fields(self.cls):
             subject = f"{self.cls.__name__}.{field.name}"
             if field.required:
                 raise TypeError(f"{subject} needs a default, with which a new entity starts")
             if isinstance(field.default, Collection):
                 raise TypeError(f"{subject} is a collection, not a field: remove its annotation")
+            if isinstance(field.default, dataclasses.Field):
+                raise TypeError(f"{subject} needs shoal.field, because an entity is not a dataclass")
+        hints = typing.get_type_hints(self.cls)
+        for name, value in members(self.cls).items():
+            subject = f"{self.cls.__name__}.{name}"
+            if any(hasattr(vars(base).get(name), "_role") for base in self.cls.__mro__):
+                if not hasattr(value, "_role"):
+                    raise TypeError(f"{subject} needs the decorator of the method that it overrides")
+            elif not (
+                name.startswith(("__", "_abc_"))
+                or name.isupper()
+                or callable(value)
+                or hasattr(value, "__get__")
+                or isinstance(value, Collection)
+                or typing.ClassVar in (hints.get(name), typing.get_origin(hints.get(name)))
+            ):
+                raise TypeError(
+                    f"{subject} would be shared by all entities, and not be stored: to make it a field, "
+                    "annotate it in a subclass of shoal.Entity; otherwise annotate it as a ClassVar"
+                )
 
     def _handler_turn(self, method: Method) -> TurnFunction:
         function = method.function
@@ -203,7 +226,7 @@ class EntityType:
             try:
                 # msgspec encodes whatever a field holds, so only decoding shows that it has the wrong type.
                 if (after := encode(entity)) != state:
-                    check(after)
+                    check_round_trip(entity, check(after))
                 if codec.check_attributes:
                     codec.check_attributes(entity)
             except (*DECODE_ERRORS, TypeError, ValueError) as error:
@@ -225,9 +248,9 @@ class EntityType:
     def _on_reply(self, entity: Entity, turn: Turn, input: tuple[int, bytes, int, bytes | None]) -> None:
         number, payload, status, body = input
         method = self._continuation("on_reply", number, "a reply")
-        if status in (Status.OK, Status.NO_REPLY):
+        if status == Status.OK or (status == Status.NO_REPLY and method.parameters[0].may_be_none):
             try:
-                reply = method.parameters[0].decode(body if status == Status.OK else b"null")
+                reply = method.parameters[0].decode(body if status == Status.OK else None)
             except DECODE_ERRORS as error:
                 reply = AskError("undecodable", f"the reply does not match {method.place}: {error}")
         else:

@@ -1,5 +1,6 @@
 """The part of the package that runs only in a host. The bridge imports it, which sets up the interpreter."""
 
+import atexit
 import gc
 import importlib
 import io
@@ -11,6 +12,7 @@ import sys
 import threading
 import traceback
 import typing
+import weakref
 
 import msgspec
 
@@ -22,6 +24,7 @@ from ._importer import Importer
 from ._manifest import Manifest
 
 WATCHDOG_INTERVAL_MS = 100
+DEBUG, WARNING, ERROR = 1, 3, 4
 
 _generations: list["Generation"] = []
 
@@ -52,7 +55,8 @@ class Generation:
         with open(f"{directory}/python.json", "rb") as file:
             self.manifest = msgspec.json.decode(file.read(), type=Manifest)
         self.timeout_ms = decode_settings(config, ModuleSettings, "the module's config").turn_timeout_ms()
-        self.importer = Importer(f"{directory}/app", self.manifest.modules + self.manifest.vendored)
+        self.directory = f"{directory}/app/"
+        self.importer = Importer(self.directory, self.manifest.modules + self.manifest.vendored)
         self.log = log
         self.types: list[EntityType] = []
         _generations.insert(0, self)
@@ -78,20 +82,23 @@ class Generation:
 
     def close(self) -> None:
         _generations.remove(self)
-        self.types = []
-        # Any cache that refers to one class or function would keep all of its module's globals alive.
-        # Vendored packages stay intact, because packages of the environment may have imported them.
-        for name, module in self.importer.close().items():
-            is_own = str(getattr(module, "__file__", "")).startswith(self.importer.directory)
-            if is_own and name.partition(".")[0] in self.manifest.modules:
-                vars(module).clear()
-        for clear_cache in getattr(typing, "_cleanups", ()):
+        self.importer.close()
+        # All globals of the generation refer to its importer. They are not cleared, because that would break
+        # a callback that is still registered somewhere.
+        importer = weakref.ref(self.importer)
+        del self.importer, self.types
+        for clear_cache in (*getattr(typing, "_cleanups", ()), atexit._clear):
             clear_cache()
         gc.collect()  # turns allocate too little to trigger it
+        if importer():
+            text = (
+                b"a replaced version stays in memory until the host restarts, because a thread, a cache or "
+            )
+            _bridge.log(self.log, WARNING, text + b"a registered callback refers to its code")
 
 
 def _generation_of(file: str) -> Generation | None:
-    return next((one for one in _generations[:] if file.startswith(one.importer.directory)), None)
+    return next((one for one in _generations[:] if file.startswith(one.directory)), None)
 
 
 def describe_failure(error: BaseException) -> tuple[int, bytes]:
@@ -100,9 +107,7 @@ def describe_failure(error: BaseException) -> tuple[int, bytes]:
     for frame, line in traceback.walk_tb(error.__traceback__):
         code = frame.f_code
         if owner := _generation_of(code.co_filename):
-            frames.append(
-                f"{code.co_filename.removeprefix(owner.importer.directory)}:{line} in {code.co_name}"
-            )
+            frames.append(f"{code.co_filename.removeprefix(owner.directory)}:{line} in {code.co_name}")
     # The host keeps 1,024 bytes, which must include the frames.
     text = str(error).encode(errors="backslashreplace")[:600].decode(errors="ignore")
     if isinstance(error, DecodeError) and not frames:
@@ -115,7 +120,7 @@ class _HostLog(logging.Handler):
     def emit(self, record: logging.LogRecord) -> None:
         try:
             if generation := _generation_of(record.pathname) or next(iter(_generations), None):
-                level = min(max(record.levelno // 10, 1), 4)
+                level = min(max(record.levelno // 10, DEBUG), ERROR)
                 _bridge.log(generation.log, level, self.format(record).encode(errors="backslashreplace"))
         except Exception:
             self.handleError(record)

@@ -37,7 +37,8 @@ class _Loader(SourceFileLoader):
 
 class Importer:
     def __init__(self, directory: str, names: Sequence[str]) -> None:
-        self.directory = directory + os.sep
+        self.directory = directory  # ends with a slash
+        self._is_loading = False
         self._names = frozenset(names)
         self._builtins = vars(builtins) | {"__import__": self._import}
         self._hidden: dict[str, ModuleType] = {}  # its modules that are not in sys.modules
@@ -62,18 +63,18 @@ class Importer:
         """Make this the newest importer. No other generation imports its modules inside the block."""
         with _lock:
             self._move_to(0)
-            yield
+            self._is_loading = True
+            try:
+                yield
+            finally:
+                self._is_loading = False
 
-    def close(self) -> dict[str, ModuleType]:
-        """Unregister the importer, and return its modules."""
+    def close(self) -> None:
         with _lock:
             self._move_to(None)
         for path in list(sys.path_importer_cache):
             if path.startswith(self.directory):
                 sys.path_importer_cache.pop(path, None)
-        self._results.clear()
-        modules, self._hidden = self._hidden, {}
-        return modules
 
     def _move_to(self, position: int | None) -> None:
         for name in filter(self.has, list(sys.modules)):
@@ -92,7 +93,7 @@ class Importer:
     def _import(
         self, name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0
     ) -> ModuleType:
-        if not level and not self.has(name):
+        if self._is_loading or not (level or self.has(name)):
             return self._pickle if name == "pickle" else __import__(name, globals, locals, fromlist, level)
         key = name, level and globals["__package__"], level, tuple(fromlist or ())
         if key not in self._results:
@@ -108,7 +109,7 @@ class Importer:
 
     @contextlib.contextmanager
     def _in_front(self) -> Iterator[None]:
-        # A vendored package may outlive its importer, if a package of the environment has imported it.
+        # A registered callback may run after its importer has been closed.
         position = sys.meta_path.index(self) if self in sys.meta_path else None
         if position != 0:
             self._move_to(0)

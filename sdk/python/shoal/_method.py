@@ -34,14 +34,16 @@ def crc32c(name: str) -> int:
 
 
 class Parameter:
-    def __init__(self, hint: Any, user: str) -> None:
+    def __init__(self, hint: Any, user: str, default: object, *, may_be_raw: bool) -> None:
+        self.default = default
         is_union = typing.get_origin(hint) in (typing.Union, types.UnionType)
         options = typing.get_args(hint) if is_union else (hint,)
         self.accepts_error = AskError in options
         self.accepts_none = types.NoneType in options
         self.annotation = functools.reduce(operator.or_, [one for one in options if one is not AskError])
         self.classes = [one for one in options if one not in (AskError, types.NoneType)]
-        self.is_raw = self.classes == [bytes]
+        self.may_be_none = self.accepts_none or self.annotation is Any
+        self.is_raw = may_be_raw and self.classes == [bytes]
         prepare_type(self.annotation, user)
         self.decode_present: Callable[[bytes], Any] = (
             bytes if self.is_raw else msgspec.json.Decoder(self.annotation).decode
@@ -50,8 +52,10 @@ class Parameter:
     def decode(self, body: bytes | None) -> Any:
         if body or (self.is_raw and body is not None):
             return self.decode_present(body)
-        if self.accepts_none or self.annotation is Any:
+        if self.may_be_none:
             return None
+        if self.default is not inspect.Parameter.empty:
+            return self.default
         # A message without required fields may omit its body.
         return b"" if self.is_raw else self.decode_present(b"{}")
 
@@ -71,14 +75,22 @@ class Method:
                 f"{self.place} is async or a generator, but a turn cannot be suspended: "
                 "use ctx.ask(..., then=...), or a blocking type"
             )
-        names = list(inspect.signature(function).parameters)
+        given = list(inspect.signature(function).parameters.values())
         allowed, required = SIGNATURES[role]
-        if not required <= len(names) - 2 <= len(allowed):
+        is_positional = all(one.kind <= one.POSITIONAL_OR_KEYWORD for one in given)
+        if not (is_positional and required <= len(given) - 2 <= len(allowed)):
             raise TypeError(f"{self.place} must have the parameters (self, ctx, {', '.join(allowed)})")
         hints = typing.get_type_hints(function, include_extras=True)
-        self.parameters = [Parameter(hints.get(name, Any), f"`{name}` of {self.place}") for name in names[2:]]
+        self.parameters = []
+        for one, use in zip(given[2:], allowed, strict=False):
+            hint, user = hints.get(one.name, Any), f"`{one.name}` of {self.place}"
+            self.parameters.append(Parameter(hint, user, one.default, may_be_raw=use != "data"))
         self.optional = self.parameters[-1] if len(self.parameters) > required else None
         self.result = hints.get("return", Any)
+        try:
+            prepare_type(self.result, "the reply")
+        except TypeError:
+            self.result = Any  # it may still be encodable, like a union of dataclasses
 
     def payload(self, data: object) -> bytes:
         """Encode a continuation's data. Raises TypeError now if the later turn could not decode it."""
@@ -86,7 +98,7 @@ class Method:
             if data is not None:
                 raise TypeError(f"{self.place} has no parameter for `data`")
             return b""
-        payload = data if isinstance(data, bytes) and self.optional.is_raw else encode(data)
+        payload = b"" if data is None else encode(data)
         try:
             self.optional.decode(payload)
         except DECODE_ERRORS as error:

@@ -4,14 +4,13 @@ msgspec skips unknown fields, so they are split off before decoding, and merged 
 C++, that is impossible inside a container, whose elements have no stable path.
 """
 
-import typing
-from collections.abc import Callable
 from typing import Any
 
 import msgspec
 from msgspec import inspect
 
-from ._codec import DECODE_ERRORS, encode, from_numpy, inner_types, is_optional, nested_types, prepare_type
+from ._codec import DECODE_ERRORS, encode, from_numpy, is_optional, nested_types, prepare_type
+from ._round_trip import attribute_check, check_round_trip
 
 STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
 # The first byte, a space, of a state that has unknown fields. The bridge does not save it.
@@ -79,43 +78,6 @@ def merge_unknown(data: Any, unknown: Unknown) -> Any:
     return data
 
 
-def attribute_check(info: inspect.Type, parents: tuple[int, ...] = ()) -> Callable[[Any], None] | None:
-    """Return a function that finds misspelt fields in a value, or None if the type cannot have any.
-
-    A dataclass without slots accepts any attribute, which encoding would silently drop.
-    """
-    if id(info) in parents:
-        return None
-    checks = [attribute_check(one, (*parents, id(info))) for one in inner_types(info)]
-    if isinstance(info, inspect.StructType | inspect.DataclassType):
-        cls = typing.get_origin(info.cls) or info.cls
-        known = {*dir(cls), *(field.name for field in info.fields)}
-        fields = [(field.name, check) for field, check in zip(info.fields, checks, strict=True) if check]
-
-        def check_struct(value: Any) -> None:
-            if type(value) is not cls:
-                return
-            if cls.__dictoffset__ and not known.issuperset(vars(value)):
-                for name in vars(value).keys() - known:
-                    if not name.startswith("_"):
-                        raise TypeError(f"{cls.__name__} has no field '{name}'")
-            for name, check in fields:
-                check(getattr(value, name))
-
-        return check_struct if fields or cls.__dictoffset__ else None
-    inner = list(filter(None, checks))
-    is_container = not isinstance(info, inspect.UnionType | inspect.Metadata)
-
-    def check_elements(value: Any) -> None:
-        if not is_container or not isinstance(value, dict | list | tuple):
-            value = (value,)
-        for check in inner:
-            for element in value.values() if isinstance(value, dict) else value:
-                check(element)
-
-    return check_elements if inner else None
-
-
 class StateCodec:
     """A state is JSON."""
 
@@ -124,13 +86,14 @@ class StateCodec:
         self.decode = msgspec.json.Decoder[Any](cls).decode
         self.check_attributes = attribute_check(self.info)
         has_structs = any(isinstance(one, STRUCTS) for one in nested_types(self.info))
-        # Raises unless `load` would accept the state.
+        # Decodes a state, and raises unless `load` would accept it.
         self.check = self._check_structs if has_structs else self.decode
 
-    def _check_structs(self, state: bytes) -> None:
+    def _check_structs(self, state: bytes) -> Any:
         # A field may hold an object of another class than it declares.
-        if encode(self.decode(state)) != state:
+        if encode(entity := self.decode(state)) != state:
             refuse_unknown(self.unknown_in(state))
+        return entity
 
     def unknown_in(self, state: bytes) -> Unknown:
         return split_unknown(self.info, msgspec.json.decode(state))
@@ -179,9 +142,11 @@ class RowCodec:
         value = self.convert(data)
         return value, self.encode(value), unknown
 
-    def checked(self, encoded: bytes, unknown: Unknown) -> bytes:
+    def checked(self, value: object, encoded: bytes, unknown: Unknown) -> bytes:
         """Return the bytes to store. Raises unless `decode` would accept them."""
-        refuse_unknown(self.decode(encoded)[2])
+        decoded, _, undeclared = self.decode(encoded)
+        refuse_unknown(undeclared)
+        check_round_trip(value, decoded)
         if not unknown:
             return encoded
         return msgspec.msgpack.encode(merge_unknown(msgspec.msgpack.decode(encoded), unknown))

@@ -11,6 +11,7 @@ import pytest
 import shoal
 from shoal._entity_type import FIRST_MESSAGE_TURN, EntityType, entity_types
 from shoal._method import crc32c
+from shoal._schemas import message_schemas
 from shoal._simulated_turn import Input, SimulatedTurn, Stored
 from shoal.testing import Kit
 
@@ -22,6 +23,12 @@ from shoal.testing import Kit
         ("count: int = None", r"defaults of A .*got `null` - at `\$.count`"),
         ("least: float = float('inf')", r"\$.least`.*infinity"),
         ("get: int = 0", "both a field and a method"),
+        ("seen = []", "A.seen would be shared by all entities"),
+        ("n: int = 1\nclass B(A):\n n = 5", "B.n would be shared"),
+        ("n: int = __import__('dataclasses').field(default=1)", "A.n needs shoal.field"),
+        ("pairs: dict[tuple[int, int], int] = {}", "keys JSON cannot hold"),
+        ("@shoal.handler\n def f(self, ctx): ...\nclass B(A):\n def f(self): ...", "B.f needs the decorator"),
+        ("@shoal.handler\n def f(self, ctx, *, a): ...", r"\(self, ctx, body\)"),
         ("lock: complex = 1j", "complex, which cannot be decoded"),
         ("rows: shoal.Deque[int] = shoal.Deque(int)", "remove its annotation"),
         ("rows = shoal.Map(float, int)", "a key is an int"),
@@ -60,6 +67,7 @@ def test_bad_settings_are_refused(table, text):
 class Leg:
     gate: str | None
     miles: float = 0.0
+    unannotated = 0
     __removed__ = ("fax",)
 
 
@@ -117,6 +125,8 @@ def test_an_unreadable_state(version, state, text):
     [
         "self.count += 0.5",
         "self.count = object()",
+        "self.last = Leg(b'abc')",
+        "self.last = Leg(''); self.last.unannotated += 1",
         "self.last = Leg('', float('nan'))",
         "self.last = Leg('\\ud800')",
         "self.legs.append(self.legs)",
@@ -127,3 +137,35 @@ def test_an_unreadable_state(version, state, text):
 def test_a_state_that_could_not_be_loaded_fails_the_turn(code):
     with pytest.raises(TypeError, match=r"Trip.run \(test_entity_type.py:\d+\) could not be loaded again"):
         run(code)
+
+
+def test_keys_that_would_collide_fail_the_turn(kit_of):
+    class Counts(shoal.Entity):
+        counts: dict = {}
+
+        @shoal.handler
+        def add(self, ctx, key):
+            self.counts[key] = (1, 2)
+
+    kit = kit_of(Counts)
+    kit.send(Counts.add, "c", "7")
+    with pytest.raises(TypeError, match=r"a key would change.*\$.counts"):
+        kit.send(Counts.add, "c", 7)
+
+
+def test_absent_bodies_replies_and_data(kit_of):
+    class Quiet(shoal.Entity):
+        @shoal.handler
+        def go(self, ctx, hops: int = 1) -> Leg | cards.Spend | None:
+            if hops:
+                ctx.ask(Quiet.go, "other", 0, then=self.done)
+
+        @shoal.on_reply
+        def done(self, ctx, reply: bytes | None, data: bytes | None):
+            ctx.emit("out", [reply, data])
+
+    kit = kit_of(Quiet)
+    kit.ask(Quiet.go, "q")
+    assert kit.emitted["out"] == [("q", [None, None])]
+    schemas = json.loads(message_schemas([EntityType(Quiet)]))
+    assert schemas["types"] == {"quiet": {"go": {"body": {"type": "integer"}}}}
