@@ -41,6 +41,7 @@ def record_schema(name, /, **fields):
 
 
 class ProjectCase(SecureCase):
+    maxDiff = None
     language_options = ()
 
     @classmethod
@@ -89,7 +90,7 @@ class ProjectCase(SecureCase):
         self.assertEqual(0, code, errors)
         self.assertEqual(0, host.stop())
         self.run_tests_of(project)
-        return {line["id"]: line["state"] for line in map(json.loads, lines.splitlines())}
+        return {line["id"]: line["state"] for line in map(json.loads, lines.encode().splitlines())}
 
     def run_tests_of(self, project):
         for command in (["cmake", "--build", "."], ["ctest", "--output-on-failure", "--no-tests=error"]):
@@ -166,6 +167,8 @@ class Json(ProjectCase):
 
 
 class Registry(ProjectCase):
+    shown_union = {"string": "late"}  # a std::variant names its alternative
+
     @classmethod
     def setUpClass(cls):
         from confluent_kafka.schema_registry import SchemaRegistryClient
@@ -198,7 +201,8 @@ class Registry(ProjectCase):
             weights={"type": "map", "values": "double"},
             part=part,
         )
-        tree = {"parts": [{"parts": None, "group": {"parts": []}}], "group": None}
+        leaf = {"parts": None, "group": {"parts": []}, "next": None}
+        tree = {"parts": [leaf], "group": None, "next": None}
         plain = {"count": 2**40, "state": "OPEN", "part": tree}
         rich = {"at": datetime.datetime(2013, 1, 31, tzinfo=datetime.UTC), "price": decimal.Decimal("9.50")}
         key = self.as_avro(record_schema("Key", id="long"), id=17)
@@ -209,7 +213,7 @@ class Registry(ProjectCase):
         output = self.new("orders", "--registry", self.url)
         topics.produce(self.bootstrap, "orders", [(key, self.as_avro(record_schema("Later", n="int"), n=1))])
         order = {"at": "2013-01-31T00:00:00Z", "price": "9.50", "weights": {"a": "NaN"}, "dropped": None}
-        state = {"last_order": plain | order, "last_delete": {"reason": {"string": "late"}}, "last_other": {}}
+        state = {"last_order": plain | order, "last_delete": {"reason": self.shown_union}, "last_other": {}}
         self.assertEqual({"17": {"records": 4, **state}}, self.run_project(output, 4))
 
     def test_a_wide_record_whose_schema_id_is_in_a_header(self):
@@ -299,7 +303,7 @@ class JsonInPython(InPython, Json):
 
 
 class RegistryInPython(InPython, Registry):
-    pass
+    shown_union = "late"
 
 
 if __name__ == "__main__":
