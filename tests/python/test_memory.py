@@ -37,8 +37,11 @@ class Memory(ScriptedCase):
         for first in range(0, ENTITIES, 50_000):
             topics.produce(broker.bootstrap, "ids", [(str(first + one), "{}") for one in range(50_000)])
         source = {"name": "ids", "topics": ["ids"], "type": "script", "message": "run"}
+        # All entities stay in memory, so each reload passes every state through Python.
+        types = {"types.script": {"shards": 2}}
         self.start(
-            bundle(SOURCE.format(0)), {"kafka": {"bootstrap_servers": broker.bootstrap}, "sources": [source]}
+            bundle(SOURCE.format(0)),
+            {"kafka": {"bootstrap_servers": broker.bootstrap}, "sources": [source]} | types,
         )
         self.host.wait_finished(ENTITIES, 600)
         resident, blocks = [], []

@@ -129,10 +129,7 @@ class EntityType:
 
     def time_and_id(self, index: int, body: bytes, wants_time: bool, wants_id: bool) -> tuple[int, bytes]:
         name, parameter = self._bodies[index]
-        try:
-            message = parameter.decode(body) if parameter else None
-        except DECODE_ERRORS as error:
-            raise DecodeError(f"message '{name}': {error}") from None
+        message = _decode_message(name, parameter, body) if parameter else None
         time = message.event_time() if wants_time and message is not None else None
         id = message.entity_id() if wants_id and message is not None else None
         return -1 if time is None else to_ms(time), b"" if id is None else encode_id(id)
@@ -216,9 +213,9 @@ class EntityType:
         def run_turn(turn: Turn, state: bytes | None, input: Any) -> bytes:
             if body is not None:
                 try:
-                    input = body.decode_present(input) if input else body.decode(input)
-                except DECODE_ERRORS as error:
-                    raise DecodeError(f"message '{function._message}': {error}") from None
+                    input = body.decode_strictly(input) if input else body.decode(input)
+                except DECODE_ERRORS:
+                    input = _decode_message(function._message, body, input)
             entity = cls() if state is None else decode(state)
             reply = run(entity, turn, input)
             if reply is not None and turn._expects_reply() and (status := turn._reply(*encode_body(reply))):
@@ -268,6 +265,13 @@ class EntityType:
     def _on_alarm(self, entity: Entity, turn: Turn, _: None) -> None:
         for windows in self.windows:
             windows._close_due(entity, turn)
+
+
+def _decode_message(name: str, parameter: Parameter, body: bytes | None) -> Any:
+    try:
+        return parameter.decode(body)
+    except DECODE_ERRORS as error:
+        raise DecodeError(f"message '{name}': {error}") from None
 
 
 def _with_rows(function: Any) -> Callable[[Entity, Turn, object], object]:

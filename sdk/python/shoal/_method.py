@@ -33,6 +33,15 @@ def crc32c(name: str) -> int:
     return crc ^ 0xFFFFFFFF
 
 
+def _whole_number(text: str) -> int | msgspec.Raw:
+    digits, _, fraction = text.partition(".")
+    return int(digits) if set(fraction) == {"0"} and len(digits) <= 20 else msgspec.Raw(text)
+
+
+# Producers such as pandas write the integer 5 as 5.0, which C++ accepts but msgspec does not.
+_decode_whole_numbers = msgspec.json.Decoder(float_hook=_whole_number).decode
+
+
 class Parameter:
     def __init__(self, hint: Any, user: str, default: object, *, may_be_raw: bool) -> None:
         self.default = default
@@ -45,19 +54,22 @@ class Parameter:
         self.may_be_none = self.accepts_none or self.annotation is Any
         self.is_raw = may_be_raw and self.classes == [bytes]
         prepare_type(self.annotation, user)
-        self.decode_present: Callable[[bytes], Any] = (
+        self.decode_strictly: Callable[[bytes], Any] = (
             bytes if self.is_raw else msgspec.json.Decoder(self.annotation).decode
         )
 
     def decode(self, body: bytes | None) -> Any:
         if body or (self.is_raw and body is not None):
-            return self.decode_present(body)
+            try:
+                return self.decode_strictly(body)
+            except msgspec.ValidationError:
+                return self.decode_strictly(encode(_decode_whole_numbers(body)))
         if self.may_be_none:
             return None
         if self.default is not inspect.Parameter.empty:
             return self.default
         # A message without required fields may omit its body.
-        return b"" if self.is_raw else self.decode_present(b"{}")
+        return b"" if self.is_raw else self.decode_strictly(b"{}")
 
     def has_method(self, name: str) -> bool:
         return bool(self.classes) and all(inspect.isfunction(getattr(one, name, 0)) for one in self.classes)

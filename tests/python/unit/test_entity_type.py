@@ -169,3 +169,12 @@ def test_absent_bodies_replies_and_data(kit_of):
     assert kit.emitted["out"] == [("q", [None, None])]
     schemas = json.loads(message_schemas([EntityType(Quiet)]))
     assert schemas["types"] == {"quiet": {"go": {"body": {"type": "integer"}}}}
+
+
+def test_an_integer_may_have_a_fraction_of_zero():
+    kit = Kit(cards)
+    kit.send(cards.CardHolder.set_limit, "c", b"-9007199254740993.00")
+    assert kit.state(cards.CardHolder, "c").limit == -9007199254740993
+    for body in (b"5.5", b"5.0e-1", b'"5"'):
+        with pytest.raises(shoal.DecodeError, match="message 'set-limit': Expected `int`"):
+            kit.send(cards.CardHolder.set_limit, "c", body)
