@@ -256,7 +256,10 @@ TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const 
       prepared.reason == DeadLetterReason::none ? time.judge(record, now) : prepared.reason;
   if (reason == DeadLetterReason::no_time) count(partition.counters().no_time);
   if (reason == prepared.reason) return prepared;
-  return refuse(record, tag, reason, why_untimely(record, watermark_ms));
+  std::string error = why_untimely(record, watermark_ms);
+  if (reason == DeadLetterReason::late)  // only in cluster version 1; afterwards the turn decides
+    error += "; open windows take such records only after `shoal cluster raise-version 2`";
+  return refuse(record, tag, reason, error);
 }
 
 // Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
