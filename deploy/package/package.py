@@ -12,6 +12,7 @@ import tempfile
 import image
 import libraries
 import sbom
+import wheel
 from libraries import output
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -51,9 +52,9 @@ def copyright_text(build, bundled_files):
     return NOTICE.format(system=system) + "".join(f"\n===== {title}\n\n{text}" for title, text in sections)
 
 
-def split_symbols(tree, symbols):
+def split_symbols(files, symbols):
     """Moves the debug information to where gdb looks it up by build id. The functions' names remain."""
-    for file in (tree / "bin/shoal", *tree.glob("lib/shoal/modules/*.so")):
+    for file in files:
         build_id = re.search(r"Build ID: (\w\w)(\w+)", output("readelf", "--notes", file))
         if not build_id:
             raise SystemExit(f"package: {file.name} has no build id: link it with -Wl,--build-id")
@@ -67,7 +68,8 @@ def make_tree(build, tree, symbols):
     """Returns the original files of the bundled libraries, and those of the fallback libraries."""
     for component in ("program", "modules", "sdk"):
         output("cmake", "--install", build, "--component", component, "--prefix", tree)
-    split_symbols(tree, symbols)  # first, because objcopy can corrupt a file that patchelf has changed
+    # This comes first, because objcopy can corrupt a file that patchelf has changed.
+    split_symbols([tree / "bin/shoal", *tree.glob("lib/shoal/modules/*.so")], symbols)
     bundled, fallback = libraries.bundle(tree, build / "shoal")
     for target, source in FILES.items():
         write(tree / target, read(ROOT / source))
@@ -77,6 +79,14 @@ def make_tree(build, tree, symbols):
     for shell, target in COMPLETIONS.items():
         write(tree / target, output(tree / "bin/shoal", "completion", shell))
     return bundled, fallback
+
+
+def install_python_sdk(build, root, symbols):
+    output("cmake", "--install", build, "--component", "python", "--prefix", root)
+    bridge = root / "shoal/_bridge.abi3.so"
+    if not bridge.exists():
+        raise SystemExit(f"package: {build} has no Python SDK: install libpython3-dev and build shoal_python")
+    split_symbols([bridge], symbols)
 
 
 def make_archive(tree, file):
@@ -128,8 +138,10 @@ def make(options, work):
     stem = folder / f"shoal-{version}-linux-{architecture}"
     deb = folder / f"shoal_{version}_{architecture}.deb"
     folder.mkdir()
+    install_python_sdk(options.build, work / "wheel", symbols)
     bundled, fallback = make_tree(options.build, tree, symbols)
     make_archive(tree, f"{stem}.tar.gz")
+    wheel.make(work / "wheel", tree, version, folder)
     make_deb(tree, version, architecture, deb)
     if options.release:
         make_archive(symbols, f"{stem}.debug.tgz")
@@ -145,7 +157,7 @@ def make(options, work):
 def replace(folder, files):
     """Moves the files into the folder, in place of those of an earlier run."""
     folder.mkdir(parents=True, exist_ok=True)
-    for old in (*folder.glob("shoal-*-linux-*.*"), *folder.glob("shoal_*.deb")):
+    for old in (*folder.glob("shoal-*-linux-*.*"), *folder.glob("shoal_*.deb"), *folder.glob("shoal-*.whl")):
         old.unlink()
     for file in files:
         print(f"{folder / file.name}: {file.stat().st_size / 1e6:.1f} MB")

@@ -48,7 +48,7 @@ def packed(bundled_files, librdkafka_version):
 
 
 def optional(fallback_files):
-    """The libraries that only the archive contains."""
+    """The libraries that only the archive and the wheel contain."""
     return [{**package, "scope": "optional"} for package in packages(*libraries.packages_of(fallback_files))]
 
 

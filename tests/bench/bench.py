@@ -2,8 +2,8 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: apply, cluster, dashboard, distance, ingress, jobs, journal, kafka, large, local, repair, replicas,
-sharding, steady, strategies, streams, swap, windows.
+Groups: apply, cluster, dashboard, distance, ingress, jobs, journal, kafka, large, local, python, repair,
+replicas, sharding, steady, strategies, streams, swap, windows.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
@@ -27,6 +27,7 @@ import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
 import large_rows  # noqa: E402
 import local_rows  # noqa: E402
+import python_rows  # noqa: E402
 import repair_rows  # noqa: E402
 import replica_rows  # noqa: E402
 import requirements  # noqa: E402
@@ -49,6 +50,7 @@ GROUPS = {
     "kafka": kafka_rows.measure,
     "large": large_rows.measure,
     "local": local_rows.measure,
+    "python": python_rows.measure,
     "repair": repair_rows.measure,
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
@@ -67,6 +69,7 @@ SINGLE_ROWS = {
     "jobs": job_rows.ROWS,
     "kafka": kafka_rows.ROWS,
     "large": large_rows.ROWS,
+    "python": python_rows.ROWS,
     "repair": repair_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,

@@ -1,4 +1,4 @@
-if(SHOAL_TEST_TIME GREATER 1)  # the long run
+if(SHOAL_TEST_TIME GREATER 1 AND TARGET shoal_python)  # the long run
   foreach(subject chart cluster)
     add_test(NAME kubernetes.${subject}
              COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
@@ -6,5 +6,5 @@ if(SHOAL_TEST_TIME GREATER 1)  # the long run
   endforeach()
   set_tests_properties(kubernetes.cluster PROPERTIES
     DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000 ENVIRONMENT "SHOAL_BUILD=${CMAKE_BINARY_DIR}"
-    REQUIRED_FILES "${CMAKE_BINARY_DIR}")
+    REQUIRED_FILES "${CMAKE_BINARY_DIR};$<TARGET_FILE:shoal_python>")
 endif()

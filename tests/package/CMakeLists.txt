@@ -1,13 +1,16 @@
-if(SHOAL_TEST_TIME GREATER 1)  # the long run, for which ./dev installs mmdebstrap and the validators
+if(SHOAL_TEST_TIME GREATER 1 AND TARGET shoal_python)  # the long run, for which ./dev installs the tools
   add_test(NAME package COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_package.py)
   add_test(NAME package.release COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_release.py)
+  add_test(NAME package.wheel COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_wheel.py)
   foreach(case demo plain_cmake)
     add_test(NAME package.${case}
              COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_first_build.py -k ${case})
   endforeach()
-  set_tests_properties(package package.demo package.plain_cmake package.release PROPERTIES
+  set_tests_properties(package package.demo package.plain_cmake package.release package.wheel PROPERTIES
     LABELS package TIMEOUT 3600 SKIP_RETURN_CODE 77)
-  set_tests_properties(package package.release PROPERTIES ENVIRONMENT "SHOAL_BUILD=${CMAKE_BINARY_DIR}")
-  set_tests_properties(package PROPERTIES
-    REQUIRED_FILES "${CMAKE_BINARY_DIR};$<TARGET_FILE:echo>;$<TARGET_FILE:test_module_durable>")
+  set_tests_properties(package package.release package.wheel PROPERTIES
+    ENVIRONMENT "SHOAL_BUILD=${CMAKE_BINARY_DIR}"
+    REQUIRED_FILES "${CMAKE_BINARY_DIR};$<TARGET_FILE:shoal_python>")
+  set_property(TEST package APPEND PROPERTY
+    REQUIRED_FILES "$<TARGET_FILE:echo>;$<TARGET_FILE:test_module_durable>")
 endif()

@@ -45,6 +45,11 @@ class Packages(unittest.TestCase):
         self.assertNotRegex(demo, r"libprotobuf|libprotoc|registry|plugins/all| g\+\+|ccache")
         self.assertRegex(self.calls_of("build"), r"(?s)libprotoc-dev.*-DSHOAL_REGISTRY=ON.*plugins/all")
 
+    def test_only_the_package_needs_the_headers_of_python(self):
+        for task in ("demo", "build"):
+            self.assertNotRegex(self.calls_of(task), "python3-dev|shoal_python")
+        self.assertRegex(self.calls_of("package"), "(?s)libpython3-dev.*shoal_python")
+
     def test_the_demo_uses_the_release_build_only_while_that_is_up_to_date(self):
         self.calls_of("build")
         demo = self.calls_of("demo")
