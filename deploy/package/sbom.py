@@ -10,7 +10,7 @@ import uuid
 import libraries
 
 ARCHIVES = pathlib.Path(__file__).resolve().parents[1] / "third_party/archives.txt"
-DASHBOARD_LIBRARIES = ("lit-html", "uplot")
+DASHBOARD_LIBRARIES = ("@dagrejs/dagre", "lit-html", "uplot")
 
 
 def component(namespace, name, version, **qualifiers):

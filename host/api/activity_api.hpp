@@ -20,6 +20,7 @@ struct HostReport {
   std::vector<HealthIssue> issues{};    // the worst ones
   std::uint64_t issues_omitted = 0;
   EventTimeStatus event_time{};
+  std::vector<EdgeActivity> edges{};
 };
 
 inline constexpr std::int64_t history_period_ms = 10'000;

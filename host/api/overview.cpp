@@ -10,6 +10,7 @@ void describe(Fields& fields, Totals& totals) {
 void describe(Fields& fields, SourceActivity& source) {
   fields.add("name", source.name, "The name of the source.");
   fields.add("type", source.type, "The entity type that receives its records.");
+  fields.add("topics", source.topics, "The topics that it reads. Empty in cluster version 1.");
   fields.add("state", source.state, "As in the status. It is `running` only if it runs on every host.");
   fields.add("records_in", source.records_in, "Records read, per second.");
   fields.add("lag", source.lag, "The consumer lag, in records.");
@@ -34,6 +35,14 @@ void describe(Fields& fields, SinkActivity& sink) {
   fields.add("emitted", sink.emitted, "Records emitted, per second.");
 }
 
+void describe(Fields& fields, EdgeActivity& activity) {
+  fields.add("from", activity.edge.from, "The entity type.");
+  fields.add("kind", activity.edge.kind, "Tells and asks to a type, records to a sink, or rejected input.")
+      .one_of({"messages", "records", "dead_letters"});
+  fields.add("to", activity.edge.to, "The type or the sink. Null for dead letters.").null_if_empty();
+  fields.add("rate", activity.rate, "How many, per second.");
+}
+
 void describe(Fields& fields, ShardActivity& shard) {
   fields.add("type", shard.type, "The entity type.");
   fields.add("shard", shard.shard, "The shard's number.");
@@ -55,6 +64,8 @@ void describe(Fields& fields, HostActivity& host) {
   fields.add("cells", host.cells,
              "One character for each of its shards, with a space between types: the level from `0` to `4`, "
              "`o` for opening, `m` for moving, or `?` for unknown.");
+  fields.add("cell_names", host.cell_names,
+             "The shard of each cell, as `TYPE/NUMBER`. Empty if the cluster has more than 256 shards.");
 }
 
 void describe(Fields& fields, OverviewQuery& query) {
@@ -69,6 +80,7 @@ void describe(Fields& fields, Overview& overview) {
   fields.add("time_ms", overview.time_ms, "When the members were asked, in Unix time.");
   fields.add("cluster", overview.cluster, "The cluster's name. Null unless this host has joined one.")
       .null_if_empty();
+  fields.add("cluster_version", overview.cluster_version, "The active cluster version.");
   fields.add("host", overview.host, "The name of the host that answered.");
   fields.add("issues", overview.issues, "The worst health issues of all members, worst first.");
   fields.add("issues_omitted", overview.issues_omitted,
@@ -77,6 +89,8 @@ void describe(Fields& fields, Overview& overview) {
   fields.add("sources", overview.sources, "The Kafka sources.");
   fields.add("types", overview.types, "The entity types.");
   fields.add("sinks", overview.sinks, "The Kafka sinks.");
+  fields.add("edges", overview.edges,
+             "Where each type has sent something since its hosts started. Empty in cluster version 1.");
   fields.add("event_time", overview.event_time, "The timed types and their sources.");
   fields.add("hosts", overview.hosts, "The members.");
   fields.add("levels", overview.levels,

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -58,6 +59,7 @@ struct SourceActivity {
   double records_in = 0;
   std::uint64_t lag = 0;
   std::uint64_t lag_ms = 0;
+  std::vector<std::string> topics{};
 };
 
 void describe(Fields& fields, SourceActivity& source);
@@ -84,6 +86,24 @@ struct SinkActivity {
 
 void describe(Fields& fields, SinkActivity& sink);
 
+// An edge of the pipeline that begins at an entity type.
+struct Edge {
+  enum class Kind : std::uint8_t { messages, records, dead_letters };
+
+  std::string from;
+  Kind kind = Kind::messages;
+  std::string to{};
+
+  std::strong_ordering operator<=>(const Edge&) const = default;
+};
+
+struct EdgeActivity {
+  Edge edge;
+  double rate = 0;
+};
+
+void describe(Fields& fields, EdgeActivity& activity);
+
 struct ShardActivity {
   enum class State : std::uint8_t { open, opening, moving, unknown };
 
@@ -106,6 +126,7 @@ struct HostActivity {
   double turns = 0;
   std::string cells{};
   std::string zone{};
+  std::vector<std::string> cell_names{};
 };
 
 void describe(Fields& fields, HostActivity& host);
@@ -135,6 +156,8 @@ struct Overview {
   std::vector<ShardActivity> shards{};
   std::vector<UnansweredMember> unanswered{};
   EventTimeStatus event_time{};
+  std::vector<EdgeActivity> edges{};
+  std::uint32_t cluster_version = 1;
 };
 
 void describe(Fields& fields, Overview& overview);

@@ -7,6 +7,7 @@ set(paths ${files})
 # Adds these files of an npm package, and its licence, to the page's folder `vendor`.
 function(vendor package)
   shoal_archive(archive ${package})
+  cmake_path(GET package FILENAME package)  # without its scope
   set(unpacked ${CMAKE_CURRENT_BINARY_DIR}/${package})
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${unpacked})
   file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/vendor)
@@ -22,6 +23,7 @@ function(vendor package)
           RENAME ${package}.txt COMPONENT licences)
   return(PROPAGATE files paths)
 endfunction()
+vendor(@dagrejs/dagre dist/dagre.esm.js)
 vendor(lit-html lit-html.js)
 vendor(uplot dist/uPlot.iife.min.js dist/uPlot.min.css)
 

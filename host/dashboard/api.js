@@ -27,12 +27,12 @@ export const path = (texts, ...values) => String.raw(texts, ...values.map(encode
 // a change of parameters does not empty the page.
 //
 // For a sequence of pages, `fold(data, page)` returns the new `data`. Its `cursor` goes into the next
-// request, and the sequence ends when there is none.
-export function use(target, { key = target, everyMs = pollMs, timeoutMs = 6000, fold } = {}) {
+// request, and the sequence ends when there is none. `query(data)` may return other parameters instead.
+export function use(target, { key = target, everyMs = pollMs, timeoutMs = 6000, fold, query } = {}) {
   if (!resources.has(key)) resources.set(key, {});
   const resource = resources.get(key);
   if (resource.target !== target) Object.assign(resource, { target, dueAt: 0 });
-  Object.assign(resource, { everyMs, timeoutMs, fold });
+  Object.assign(resource, { everyMs, timeoutMs, fold, query });
   used.add(key);
   return resource;
 }
@@ -43,9 +43,13 @@ async function get(target, timeoutMs) {
     // The path is relative, so that a reverse proxy may add a prefix.
     const response = await fetch(`../v1/${target}`, { headers, signal: AbortSignal.timeout(timeoutMs) });
     const text = await response.text();
-    if (response.ok)
-      return { data: JSON.parse(text, keepDigits), bytes: text.length, error: null, receivedAt: Date.now() };
-    const isProblem = response.headers.get("Content-Type") === "application/problem+json";
+    const type = response.headers.get("Content-Type");
+    if (response.ok) {
+      const parse = (json) => JSON.parse(json, keepDigits);
+      const data = type === "application/jsonl" ? text.trimEnd().split("\n").map(parse) : parse(text);
+      return { data, bytes: text.length, error: null, receivedAt: Date.now() };
+    }
+    const isProblem = type === "application/problem+json";
     const message = isProblem ? JSON.parse(text).detail : `the response had status ${response.status}`;
     return { error: { status: response.status, message } };
   } catch {
@@ -62,11 +66,14 @@ function keepDigits(_, value, context) {
 export const isDenied = (error) => error?.status === 401 || error?.status === 403;
 
 async function load(resource) {
-  const { target, fold, data } = resource;
-  const cursor = fold && data ? (target.includes("?") ? "&" : "?") + path`cursor=${data.cursor}` : "";
+  const { target, fold, query, data } = resource;
+  let url = target;
+  for (const [name, value] of Object.entries(query?.(data) ?? { cursor: fold && data?.cursor })) {
+    if (value) url += (url.includes("?") ? "&" : "?") + path`${name}=${value}`;
+  }
   resource.isLoading = true;
   const startedAt = Date.now();
-  const result = await get(target + cursor, resource.timeoutMs);
+  const result = await get(url, resource.timeoutMs);
   resource.isLoading = false;
   if (resource.target === target) {
     if (fold && result.data) result.data = fold(data, result.data);

@@ -87,7 +87,7 @@ function page() {
 
 // The focus moves to the top of a new view, but keeps its place if only an option changes.
 addEventListener("hashchange", ({ oldURL, newURL }) => {
-  const subject = (url) => new URL(url).hash.replace(/\?(by|kind|cause)=.*/, "");
+  const subject = (url) => new URL(url).hash.replace(/[?&](by|kind|cause|prefix)=.*/, "");
   redraw();
   if (subject(oldURL) === subject(newURL)) return;
   document.querySelector("main").focus({ preventScroll: true });

@@ -304,6 +304,10 @@ void print_management() {
   report.types.emplace_back().name = "account";
   report.sinks.emplace_back().name = "out";
   report.shards.emplace_back().shard = 9;
+  if (cluster::active_version() >= 2) {
+    report.sources.back().topics = {"payments"};
+    report.edges = {{{"account", Edge::Kind::records, "out"}, 10}};
+  }
   sample("overview", report, decode_report, encode_report);
   sample("overview.history", std::vector<PeriodTotals>{{8, report.totals}}, decode_history, encode_history);
 }

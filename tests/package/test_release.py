@@ -115,7 +115,7 @@ class Release(unittest.TestCase):
     def test_sboms(self):
         packages, image = self.scopes(self.file("*64.cdx.json")), self.scopes(self.file("*.oci.cdx.json"))
         compiled_in = "libmsgpack-cxx-dev", "nlohmann-json3-dev"
-        for name in ("librdkafka", "librocksdb7.8", *compiled_in, "lit-html", "uplot"):
+        for name in ("librdkafka", "librocksdb7.8", *compiled_in, "@dagrejs/dagre", "lit-html", "uplot"):
             self.assertEqual((packages[name], image[name]), (None, None))
         self.assertEqual((packages["libssl3"], image["libssl3"]), ("optional", None))
         self.assertNotIn("libc6", packages)

@@ -172,6 +172,7 @@ Result<void> DemoCluster::start_feed() {
   say(fmt::format("replaying {} flights at {}/s",
                   options_.records ? kafka::with_thousands(*options_.records) : "a year of",
                   kafka::with_thousands(static_cast<std::uint64_t>(options_.rate_per_second))));
+  say("about 1 % of them have no tailnum, so they belong to no aircraft and become dead letters");
   shows_status_ = true;
   shown_at_ = Clock::now();
   return success();

@@ -1,21 +1,26 @@
-// The pipeline: each type with the sources that feed it, and the sinks. Any type may emit to any sink.
+// The pipeline: sources, types, sinks and dead letters, with the rate of what flows between them.
 
+import { use } from "../api.js";
 import { count, duration, plural, rate } from "../format.js";
 import { link, whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
-import { badge } from "./blocks.js";
+import { badge, note } from "./blocks.js";
+import "./graph.js";
 
-function sourceRow(source) {
-  const state = source.state === "running" ? nothing : badge(source.state, "warning");
-  const late = source.lag_ms >= 1e3 ? `, ${duration(source.lag_ms)} late` : "";
-  return html`<div class="feed">
-    <div class="node">
-      <p class="kind">Source</p>
-      <p class="name">${source.name} ${state}</p>
-      <p class="detail">lag ${plural(source.lag, "record")}${late}</p>
-    </div>
-    <p class="arrow">${rate(source.records_in)}</p>
-  </div>`;
+const node = (id, name, classes, content) => ({ id, name, classes, content });
+const heading = (kind, name) => html`<p class="kind">${kind}</p><p class="name">${name}</p>`;
+const detail = (text) => html`<p class="detail">${text}</p>`;
+const edge = (from, to, perSecond) => ({ from, to, text: rate(perSecond), classes: perSecond ? "" : "idle" });
+
+// `sink` is the one that shares the node, if any.
+function sourceNode(source, sink) {
+  const name = sink && sink.name !== source.name ? `${sink.name} → ${source.name}` : source.name;
+  const late = source.lag_ms >= 1e3 ? `, ${duration(source.lag_ms)}` : "";
+  return node(`source ${source.name}`, name, "", [
+    heading(sink ? "Sink and source" : "Source", name),
+    detail(`lag ${late ? count(source.lag) + late : plural(source.lag, "record")}`),
+    source.state === "running" ? nothing : badge(source.state, "warning"),
+  ]);
 }
 
 function versions({ version, next_version, share }) {
@@ -25,36 +30,63 @@ function versions({ version, next_version, share }) {
 }
 
 const typeNode = (type) =>
-  html`<div class="node type">
-    <p class="kind">Entity type</p>
-    <p class="name"><a href=${whyLink(type.name)}>${type.name}</a> ${versions(type)}</p>
-    <p class="detail">
-      ${plural(type.entities, "entity", "entities")}
-      ${type.shards ? `in ${plural(type.shards, "shard")}` : ""}
-      ${type.parked ? badge(`${count(type.parked)} parked`, "warning") : nothing}
-    </p>
-  </div>`;
+  node(`type ${type.name}`, type.name, "type", [
+    heading("Entity type", html`<a href=${whyLink(type.name)}>${type.name}</a> ${versions(type)}`),
+    detail(plural(type.entities, "entity", "entities")),
+    type.parked ? badge(`${count(type.parked)} parked`, "warning") : nothing,
+  ]);
 
-const sinkRow = (sink) =>
-  html`<div class="drain">
-    <p class="arrow">${rate(sink.emitted)}</p>
-    <div class="node">
-      <p class="kind">Sink</p>
-      <p class="name">${sink.name}</p>
-      <p class="detail">topic ${sink.topic}</p>
-    </div>
-  </div>`;
+const sinkNode = ({ name, topic }) =>
+  node(`sink ${name}`, name, "", [heading("Sink", name), detail(`topic ${topic}`)]);
 
-export function pipeline({ sources, types, sinks }) {
-  // A source may be waiting for its type's module.
-  const names = [...new Set([...sources.map(({ type }) => type), ...types.map(({ name }) => name)])];
-  const stage = (name) =>
-    html`<div class="stage">
-      <div class="feeds">${sources.filter(({ type }) => type === name).map(sourceRow)}</div>
-      ${typeNode(types.find((type) => type.name === name) ?? { name, entities: 0 })}
-    </div>`;
-  return html`<div class="pipeline ${sources.length ? "fed" : ""} ${sinks.length ? "drained" : ""}">
-    <div class="stages">${names.map(stage)}</div>
-    <div class="drains ${names.length > 1 ? "shared" : ""}">${sinks.map(sinkRow)}</div>
-  </div>`;
+// The timeline has the latest cause, as `REASON` or `REASON: TEXT`.
+function deadLettersNode({ from: type }) {
+  const events = use("timeline", { everyMs: 30e3 }).data?.events ?? [];
+  const latest = events.find(({ kind, about }) => kind === "dead_letter" && about?.split(" ")[0] === type);
+  const content = html`<p class="name"><a href=${link("dead-letters")}>Dead letters</a></p>
+    <p class="cause" title=${latest?.detail ?? nothing}>${latest?.detail.replace(/^\w+: /, "")}</p>`;
+  return node(`dead letters ${type}`, "dead letters", "rejected", content);
 }
+
+function graphOf({ sources, types, sinks, edges: sent }) {
+  const readersOf = ({ topic }) => sources.filter(({ topics }) => topics.includes(topic));
+  // A sink and a source share a node if they have one topic to themselves.
+  const partnerOf = (sink) => {
+    const readers = readersOf(sink);
+    const isOnlyWriter = sinks.every((other) => other === sink || other.topic !== sink.topic);
+    return isOnlyWriter && readers.length === 1 && readers[0].topics.length === 1 ? readers[0].name : null;
+  };
+  const partners = new Map(sinks.map((sink) => [sink.name, partnerOf(sink)]));
+  const sinkOf = (source) => sinks.find(({ name }) => partners.get(name) === source.name);
+  const separateSinks = sinks.filter(({ name }) => !partners.get(name));
+  // A source may be waiting for its type's module.
+  const typeNames = new Set([...sources.map(({ type }) => type), ...types.map(({ name }) => name)]);
+  const typeOf = (name) => types.find((type) => type.name === name) ?? { name, entities: 0 };
+  const nodes = [
+    ...sources.map((source) => sourceNode(source, sinkOf(source))),
+    ...[...typeNames].map(typeOf).map(typeNode),
+    ...separateSinks.map(sinkNode),
+    ...sent.filter(({ from, kind }) => kind === "dead_letters" && typeNames.has(from)).map(deadLettersNode),
+  ];
+  const targetOf = ({ from, kind, to }) => {
+    if (kind === "records") return partners.get(to) ? `source ${partners.get(to)}` : `sink ${to}`;
+    return kind === "messages" ? `type ${to}` : `dead letters ${from}`;
+  };
+  const edges = [
+    ...sources.map(({ name, type, records_in }) => edge(`source ${name}`, `type ${type}`, records_in)),
+    ...sent.map((one) => edge(`type ${one.from}`, targetOf(one), one.rate)),
+    ...separateSinks.flatMap((sink) =>
+      readersOf(sink).map(({ name }) => edge(`sink ${sink.name}`, `source ${name}`, sink.emitted)),
+    ),
+  ];
+  // The hosts keep the counts of removed types and sinks.
+  const ids = new Set(nodes.map(({ id }) => id));
+  return { label: "Pipeline", nodes, edges: edges.filter(({ from, to }) => ids.has(from) && ids.has(to)) };
+}
+
+export const pipeline = (overview) => [
+  overview.cluster_version < 2
+    ? note("What the types send is not shown in cluster version 1. Run shoal cluster raise-version 2.")
+    : nothing,
+  html`<directed-graph .graph=${graphOf(overview)}></directed-graph>`,
+];

@@ -1,6 +1,6 @@
 // The map of the cluster: a row for each host, and a cell for each shard. A cell's level is both its colour
-// and the height of its bar. The overview does not say which shard a cell is, so the row under the pointer is
-// requested in detail. With a keyboard, the host's link leads to a table of the same shards.
+// and the height of its bar. In a small cluster, each cell is a link with the shard's type and number. The
+// row under the pointer is requested in detail, for the tooltip that names and measures any shard.
 
 import { redraw } from "../api.js";
 import { count, duration, plural, rate, work } from "../format.js";
@@ -24,7 +24,8 @@ const cellClass = (symbol) => states[symbol] ?? `level-${symbol}`;
 const cell = (symbol) => html`<i class=${symbol === " " ? "gap" : cellClass(symbol)}></i>`;
 
 function point(event, host) {
-  const { target, currentTarget: row } = event;
+  const row = event.currentTarget;
+  const target = event.target.closest("a")?.firstElementChild ?? event.target;
   const index = [...row.querySelectorAll("i:not(.gap)")].indexOf(target);
   const { x, y, width } = target.getBoundingClientRect();
   if (index >= 0) pointed = { host, index, x: x + width / 2, y };
@@ -45,17 +46,33 @@ function summary(cells) {
   return [plural(cells.replaceAll(" ", "").length, "shard"), ...unusual].join(", ");
 }
 
-function hostRow(host, open) {
+function namedCells({ name, cells, cell_names }) {
+  const symbols = cells.replaceAll(" ", "");
+  const shards = cell_names.map((about, index) => ({ about, symbol: symbols[index] }));
+  const shardLink = ({ about, symbol }) =>
+    html`<a href=${whyLink(about)} aria-label="${about}, ${states[symbol] ?? "open"}">
+      ${cell(symbol)}${about.split("/")[1]}
+    </a>`;
+  const group = ([type, own]) => html`<div class="group"><span>${type}</span>${own.map(shardLink)}</div>`;
+  return html`<div class="cells named" @pointerover=${(event) => point(event, name)} @pointerleave=${leave}>
+    ${[...Map.groupBy(shards, ({ about }) => about.split("/")[0])].map(group)}
+  </div>`;
+}
+
+const plainCells = (host, open) =>
+  html`<div class="cells" role="img" aria-label=${summary(host.cells)} @click=${() => open(host)}
+    @pointerover=${(event) => point(event, host.name)} @pointerleave=${leave}>
+    ${[...host.cells].map(cell)}
+  </div>`;
+
+function hostRow(host, cells) {
   const hasReplied = host.busy_percent !== null;
   const isLost = ["Unreachable", "Down"].includes(host.status);
   const status = host.status !== "Up" ? host.status : hasReplied ? null : "No reply";
   return html`<li class="host">
     <p class="name"><a href=${whyLink(host.name)}>${host.name}</a>
       ${host.zone && html`<span class="detail">${host.zone}</span>`}</p>
-    <div class="cells" role="img" aria-label=${summary(host.cells)} @click=${() => open(host)}
-      @pointerover=${(event) => point(event, host.name)} @pointerleave=${leave}>
-      ${[...host.cells].map(cell)}
-    </div>
+    ${cells}
     <p class="figures">
       ${
         status
@@ -108,14 +125,15 @@ export function shardMap(overview, by, detailedHost) {
   // A tap comes before the shard is known, and so opens its host.
   const open = (host) => (location.hash = whyLink(shard ? `${shard.type}/${shard.shard}` : host.name));
   const longest = Math.max(...overview.hosts.map(({ cells }) => cells.length));
-  const size = longest > 56 ? "tiny" : longest > 26 ? "small" : longest > 13 ? "" : "large";
+  const size = longest > 56 ? "tiny" : longest > 26 ? "small" : "";
   const isMany = overview.hosts.length > hostRowsMax;
+  const isNamed = !isMany && overview.hosts.some(({ cell_names }) => cell_names.length > 0);
   return html`<div class="map by-${by}">
     ${legend(overview, by)}
     ${isMany ? nothing : columns}
-    <ul class="hosts ${size} ${isMany ? "many" : ""}" .style=${`--count: ${longest}`}>
+    <ul class="hosts ${isNamed ? "" : size} ${isMany ? "many" : ""}">
       ${overview.types.filter(({ unassigned }) => unassigned > 0).map(homelessRow)}
-      ${overview.hosts.map((host) => hostRow(host, open))}
+      ${overview.hosts.map((host) => hostRow(host, isNamed ? namedCells(host) : plainCells(host, open)))}
     </ul>
     ${shard ? tooltip(shard) : nothing}
   </div>`;

@@ -1,8 +1,9 @@
 // The view of one thing, or of the cluster's issues: its "why", and then what else is known about it.
 
 import { path, use } from "../api.js";
-import { count, decodedId, duration, entityWords, moment, quoted, work } from "../format.js";
+import { count, duration, entityWords, moment, quoted, work } from "../format.js";
 import { badge, card, commands, json, loaded, note, table } from "../parts/blocks.js";
+import { entityTable } from "../parts/entity_table.js";
 import { eventTimeCard } from "../parts/event_time.js";
 import { eventList } from "../parts/events.js";
 import { icon } from "../parts/icons.js";
@@ -85,18 +86,13 @@ function hostDetails(name, overview) {
   };
 }
 
-function typeDetails(type) {
-  const chip = (id) => html`<li>${linkTo(`${type} ${id}`, id)}</li>`;
-  const show = ({ ids }) =>
-    ids.length === 0
-      ? note("It has no entities.")
-      : html`<ul class="chips">${ids.map(decodedId).map(chip)}</ul>`;
+function typeDetails(type, prefix) {
   return {
-    cards: [
-      card("Some entities", loaded(use(path`entities/${type}?limit=24`, once), show)),
-      eventsCard(type),
+    cards: [entityTable(type, prefix), eventsCard(type)],
+    actions: [
+      ["List its shards", `shoal shard list ${quoted(type)}`],
+      ["List all states and rows", `shoal entity list ${quoted(type)} --states`],
     ],
-    actions: [["List its shards", `shoal shard list ${quoted(type)}`]],
   };
 }
 
@@ -126,9 +122,9 @@ function entityDetails(about, overview) {
   };
 }
 
-function details({ kind, about, facts }, overview) {
+function details({ kind, about, facts }, route, overview) {
   if (kind === "host") return hostDetails(about, overview);
-  if (kind === "type") return typeDetails(about);
+  if (kind === "type") return typeDetails(about, route.prefix);
   if (kind === "shard") return shardDetails(about, overview);
   if (kind === "partition") return shardDetails(facts.find(({ name }) => name === "shard")?.value, overview);
   return kind === "entity" ? entityDetails(about, overview) : {};
@@ -155,8 +151,8 @@ const title = (kind, name, summary) =>
     ${summary ? html`<p class="lead">${summary}</p>` : nothing}
   </div>`;
 
-function explanation(why, overview) {
-  const { cards = [], actions = [] } = details(why, overview);
+function explanation(why, route, overview) {
+  const { cards = [], actions = [] } = details(why, route, overview);
   const isCluster = why.kind === "cluster";
   const words = /^\S+ \w\S*$/.test(why.about) ? why.about.split(" ") : [why.about];
   const again = [
@@ -187,10 +183,11 @@ function explanation(why, overview) {
 export const whyView = {
   overviewOptions: ({ about }) => ({ host: /[ /]/.test(about) ? undefined : about }),
 
-  render({ about }, overview) {
+  render(route, overview) {
+    const { about } = route;
     const why = use(about ? path`why?about=${about}` : "why");
     if (why.error?.status === 404) return title("Not found", about, why.error.message);
-    if (why.data) return explanation(why.data, overview);
+    if (why.data) return explanation(why.data, route, overview);
     return title("Why", about ?? "Issues", why.error?.message ?? "Loading…");
   },
 };

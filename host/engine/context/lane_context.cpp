@@ -66,6 +66,7 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   made.requests = plan.policy.requests;
   made.row_budget = plan.policy.row_budget;
   made.save_meter = &type.memory->saves;
+  made.edges = &type.memory->edges();
   made.dead_letter_routes = &table.dead_letter_routes;
   made.ownership = ++journals_made << 32U;
   made.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();

@@ -18,6 +18,7 @@
 #include "host/engine/counters/blockage.hpp"
 #include "host/engine/counters/blockers.hpp"
 #include "host/engine/counters/dead_letter.hpp"
+#include "host/engine/counters/edge_counters.hpp"
 #include "host/engine/counters/latency_histogram.hpp"
 #include "host/engine/counters/latency_window.hpp"
 #include "host/engine/counters/message_meter.hpp"
@@ -193,6 +194,7 @@ struct TypeCounters {
   ShownText retrying_ask_error;
   std::atomic<std::uint64_t> shards_blocked{0};  // the shards that these asks block
   std::atomic<std::uint64_t> ask_retries{0};     // their attempts, except for the first of each
+  EdgeCounters edges;
 };
 
 // What a durable shard has been waiting for without any progress, and for how many ticks.

@@ -166,6 +166,7 @@ TurnResult EntityLife::own_recorded(Turn& turn, Entity& entity, shoal_status sta
     return failed(turn, entity, status, false);
   }
   context_.memory->turn_succeeded();
+  turn.count_sent(context_.memory->edges());
   if (!turn.changed()) return {};
   turn.changes().stash = false;  // there is no message to stash
   apply_own(turn, entity);
@@ -434,8 +435,10 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
     const modules::EntityType& type = context_.type_of(entity);
     const auto capture =
         type.behaviour.takes_stops() ? begin_capture(context_, turn, entity, nullptr) : nullptr;
+    const Turn::Mark before = turn.mark_now();
     run_last_turn(type, ShardEntities::slot(entity), turn, reason, context_.shared_state->turn_watch,
                   capture.get());
+    if (!context_.journal) turn.count_sent_since(before, context_.memory->edges());
     if (capture) context_.shared_state->watches.end(*capture);
   }
   if (context_.journal) {

@@ -248,6 +248,7 @@ template <class Call>
   }
   ++context_.generations().usage(entity.side()).turns;
   context_.memory->turn_succeeded();
+  turn.count_sent(context_.memory->edges());
   const auto reason = turn.dead_lettered() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;
   if (!turn.changed()) [[likely]]
     return {reason};

@@ -243,6 +243,7 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
     return {};
   }
   if (!done.call) {
+    turn.count_sent(context_.memory->edges());
     life_.destroy_object(entity);
     life_.end(entity);
     return {};

@@ -147,6 +147,7 @@ class TypeMemory {
                        {&counters_->messages.find_or_add(name), std::string(name)});
   }
 
+  EdgeCounters& edges() { return counters_->edges; }
   void turn_succeeded() { count(counters_->turns_succeeded); }
   void entity_expired() { count(counters_->expired); }
   // Counts an entity that did not stop in time after its stop message.

@@ -70,6 +70,15 @@ class TypeDirectory {
       return open->second->known();
     return foreign == nullptr ? std::nullopt : std::optional(*foreign);
   }
+  // Returns an empty name for an unknown type.
+  std::string name_of(TypeNumber number) const {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [name, type] : types_) {
+      if (type->number == number) return name;
+    }
+    const Catalogue::Entry* foreign = catalogue_.find(number);
+    return foreign == nullptr ? "" : foreign->type->name;
+  }
   // Returns null if no type of this name is open.
   std::shared_ptr<const OpenType> find(std::string_view name) const {
     const std::lock_guard lock(mutex_);

@@ -275,6 +275,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     if (turn.input().is_for<MessageSource>() && message->is_plain_tell()) ++part.tells;
     if (defers) part.deferred.push_back(message->asker());
   }
+  if (options_.edges != nullptr) turn.count_sent(*options_.edges);
   turn.sent_is_recorded();
   return SHOAL_STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/engine/counters/edge_counters.hpp"
 #include "host/engine/turns/turn_effects.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -68,6 +69,15 @@ void Turn::roll_back() {
   answer_at_.reset();
   answered_ = false;
   token_taken_ = false;
+}
+
+void Turn::count_sent_since(const Mark& mark, EdgeCounters& edges) const {
+  const std::size_t end = options_.outbox->mark().records;
+  for (std::size_t at = mark.records.records; at < end; ++at)
+    edges.records.add(options_.outbox->output_at(at));
+  options_.outgoing->for_each_since(mark.outgoing, [&edges](const Envelope& sent) {
+    if (sent.is_message()) edges.messages.add(sent.type().value);
+  });
 }
 
 void Turn::restart() {

@@ -34,6 +34,7 @@
 namespace shoal::lanes {
 
 class EmitConverter;
+struct EdgeCounters;
 
 // The size limit for one stashed message or Kafka record, and also for everything that is stashed or queued
 // at one entity.
@@ -186,6 +187,11 @@ class Turn {
   }
   // Notes that the outputs so far are in the shard's log. Further outputs start at a new mark.
   void sent_is_recorded() { sends_ = false; }
+  // Counts the turn's Kafka records, tells and asks, unless they are in the shard's log already.
+  void count_sent(EdgeCounters& edges) const {
+    if (sends_) count_sent_since(mark_, edges);
+  }
+  void count_sent_since(const Mark& mark, EdgeCounters& edges) const;
 
   // Sets the error text when the host itself, rather than the module, refuses a Kafka record.
   void set_error(std::string_view text) { error_ = text; }

@@ -57,7 +57,10 @@ void ActivityMonitor::sample() {
   if (!meter_.accepts(now_ms)) return;
   management::ActivitySample sample{now_ms, process::unix_ms(), options_.health->status(),
                                     options_.loading->list()};
-  for (const auto& type : options_.types->all()) sample.shards[type->name] = shard_counters(*type);
+  for (const auto& type : options_.types->all()) {
+    sample.shards[type->name] = shard_counters(*type);
+    add_edges(*type, sample);
+  }
   node::LoadSample load;
   load.at = std::chrono::steady_clock::now();
   for (const management::LaneStatus& lane : sample.status.lanes)
@@ -77,6 +80,24 @@ std::vector<management::ShardCounters> ActivityMonitor::shard_counters(const lan
       all[key.shard.value].is_open = shard.phase == sharding::Phase::open;
   }
   return all;
+}
+
+void ActivityMonitor::add_edges(const lanes::OpenType& type, management::ActivitySample& sample) const {
+  using Kind = management::Edge::Kind;
+  const auto outputs = options_.outputs->get();
+  for (const auto& counters : type.counters) {
+    counters->edges.messages.for_each([&](std::uint32_t number, std::uint64_t count) {
+      const std::string receiver = options_.types->name_of(lanes::TypeNumber{number});
+      if (!receiver.empty()) sample.edges[{type.name, Kind::messages, receiver}] += count;
+    });
+    counters->edges.records.for_each([&](lanes::OutputIndex output, std::uint64_t count) {
+      if (output < outputs->names.size() && !outputs->names.is_dead_letters(output))
+        sample.edges[{type.name, Kind::records, outputs->names[output]}] += count;
+    });
+    for (const auto& count : counters->dead_letters) {
+      if (count > 0) sample.edges[{type.name, Kind::dead_letters}] += count;
+    }
+  }
 }
 
 // The first table that has a type shows where its shards are, but not how they got there.

@@ -20,6 +20,7 @@
 #include "host/node/node_load.hpp"
 #include "host/services/host_health.hpp"
 #include "host/services/shard_directory.hpp"
+#include "host/sources/output_topics.hpp"
 
 namespace shoal::control {
 
@@ -32,6 +33,7 @@ class ActivityMonitor : public management::ActivityApi {
     const lanes::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
     const ShardDirectory* shards = nullptr;
+    const sources::CurrentOutputs* outputs = nullptr;
   };
 
   explicit ActivityMonitor(Options options) : options_(options) {}
@@ -48,6 +50,7 @@ class ActivityMonitor : public management::ActivityApi {
  private:
   void sample();
   std::vector<management::ShardCounters> shard_counters(const lanes::OpenType& type) const;
+  void add_edges(const lanes::OpenType& type, management::ActivitySample& sample) const;
   void follow_moves();
 
   const Options options_;

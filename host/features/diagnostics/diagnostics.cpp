@@ -66,7 +66,7 @@ void add_connections(HostParts& host, const HttpPorts& ports, const kafka::Crede
 
 void add_overview(HostParts& host, const management::ReadDeadLetters& dead_letters) {
   auto& activity = host.features.make<ActivityMonitor>(ActivityMonitor::Options{
-      &host.config, &host.health, &host.lanes, &host.types, &host.loading, &host.shards});
+      &host.config, &host.health, &host.lanes, &host.types, &host.loading, &host.shards, &host.outputs});
   host.features.on_poll([&activity](Features::Clock::time_point) { activity.poll(); });
   add_overview_routes(host.routes, activity, host.find_cluster(), dead_letters);
 }

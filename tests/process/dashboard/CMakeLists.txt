@@ -7,3 +7,6 @@ shoal_process_tests(dashboard SUBJECTS overview LONG ${browser} TIMEOUT 400
               SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>
               SHOAL_REPLACEMENT_MODULE=$<TARGET_FILE:aircraft-1.1>
               SHOAL_PICTURES=${PROJECT_SOURCE_DIR}/build/pictures)
+if(TEST process_dashboard_browser)  # it runs the demo
+  set_tests_properties(process_dashboard_browser PROPERTIES RESOURCE_LOCK port_8558)
+endif()

@@ -91,6 +91,13 @@ class Browser:
     def find(self, selector):
         return self.driver.find_element("css selector", selector)
 
+    def texts(self, selector):
+        script = "return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent)"
+        return [" ".join(text.split()) for text in self.run(script, selector)]
+
+    def press(self, button):
+        self.driver.find_element("xpath", f"//button[.='{button}']").send_keys(" ")
+
     def actions(self):
         from selenium.webdriver import ActionChains
 

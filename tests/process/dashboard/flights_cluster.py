@@ -62,7 +62,10 @@ class FlightsCluster(contextlib.ExitStack):
 
     def feed_flights(self, tailnum, destination, distances):
         """Feeds a late flight for each distance."""
-        rows = [f"{tailnum},517,400,{distance},{destination},noon\n" for distance in distances]
+        self.feed_rows((tailnum, destination, distance) for distance in distances)
+
+    def feed_rows(self, flights):
+        rows = [f"{tailnum},517,400,{miles},{destination},noon\n" for tailnum, destination, miles in flights]
         file = self.folder / "some.csv"
         file.write_text("tailnum,dep_time,arr_delay,distance,dest,time_hour\n" + "".join(rows), "utf-8")
         assert self.feed(1_000, file).wait() == 0

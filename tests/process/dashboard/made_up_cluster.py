@@ -23,6 +23,15 @@ LEVELS = {"lag": [2_000, 10_000, 60_000, 600_000], "work": [4_000, 8_000, 12_000
 LEVELS["entities"] = [900, 1_800, 2_700, 3_600]
 MEASURES = {"lag": "lag_ms", "work": "work_us", "entities": "entities"}
 SYMBOLS = {"opening": "o", "moving": "m", "unknown": "?"}
+EDGES = [
+    ("aircraft", "messages", "airport", 17_000),
+    ("aircraft", "records", "alerts", 312.5),
+    ("aircraft", "records", "removed", 0),
+    ("aircraft", "dead_letters", None, 0.4),
+    ("airport", "messages", "aircraft", 12),
+    ("airport", "messages", "airport", 45),
+    ("airport", "records", "gusts", 3),
+]
 
 
 def now_ms():
@@ -34,6 +43,7 @@ class MadeUpCluster:
 
     def __init__(self, hosts, shards):
         self.began_ms = now_ms()
+        self.version = 2
         self.names = [f"shoal-{number}" for number in range(hosts)]
         self.shards = {name: [] for name in self.names}
         chance = random.Random(1)
@@ -73,6 +83,8 @@ class MadeUpCluster:
         cells = "".join(SYMBOLS.get(shard["state"], level) for shard, level in zip(shards, levels))
         busy = {self.names[1]: 98, self.names[2]: None}.get(name, random.Random(name).randrange(25, 70))
         host = {"name": name, "status": "Up" if busy else "Unreachable", "busy_percent": busy, "cells": cells}
+        is_small = sum(map(len, self.shards.values())) <= 256
+        host["cell_names"] = [f"aircraft/{shard['shard']}" for shard in shards if is_small]
         return host | {"entities": sum(shard["entities"] for shard in shards), "turns": (busy or 0) * 811}
 
     def event_time(self):
@@ -92,7 +104,8 @@ class MadeUpCluster:
     def overview(self, by="lag", host=None):
         totals = self.totals(now_ms())
         hosts = [self.host(name, by) for name in self.names]
-        source = {"name": "flights", "type": "aircraft", "state": "running", **totals}
+        source = {"name": "flights", "type": "aircraft", "topics": ["flights"], "state": "running", **totals}
+        weather = {"name": "weather", "topics": ["wind", "rain"], "state": "paused", "records_in": 0}
         aircraft = {"name": "aircraft", "module": "aircraft", "version": "1.0.0", "next_version": "1.1.0"}
         aircraft |= {"share": 5, "entities": sum(one["entities"] for one in hosts), "parked": 2}
         aircraft |= {"shards": sum(map(len, self.shards.values())), "unassigned": 0}
@@ -100,10 +113,15 @@ class MadeUpCluster:
         return {
             **{"time_ms": now_ms(), "cluster": "production", "host": self.names[0], "totals": totals},
             **{"issues": self.issues(), "issues_omitted": 0, "unanswered": self.unanswered},
-            "sources": [source, source | {"name": "weather", "state": "paused", "records_in": 0}],
+            "sources": [source, source | weather],
             "types": [aircraft, aircraft | airport | {"shards": 4, "unassigned": 4}],
             "event_time": self.event_time(),
-            "sinks": [{"name": "alerts", "topic": "flight-alerts", "emitted": 312.5}],
+            "sinks": [
+                {"name": "alerts", "topic": "flight-alerts", "emitted": 312.5},
+                {"name": "gusts", "topic": "wind", "emitted": 3},
+            ],
+            "cluster_version": self.version,
+            "edges": [dict(zip(("from", "kind", "to", "rate"), edge)) for edge in EDGES if self.version > 1],
             **{"hosts": hosts, "levels": LEVELS[by], "shards": self.shards.get(host, [])},
         }
 
@@ -194,6 +212,12 @@ class MadeUpCluster:
         turn |= {"effects": [{"kind": "timer", "name": MARKUP, "delay_ms": 0}], "notes": ["9 more effects"]}
         return {"host": self.names[1], "cursor": "1-313", "turns": [] if cursor else [turn]}
 
+    def listing(self, limit, prefix="", cursor=0):
+        ids = [MARKUP, *(f"N{number}HA" for number in range(380, 425))]
+        end = int(cursor) + min(int(limit), 7)
+        lines = [{"id": urllib.parse.quote(one)} for one in ids[int(cursor) : end] if one.startswith(prefix)]
+        return [*lines, {"next": str(end) if end < len(ids) else None, "percent": 100 * end // len(ids)}]
+
     def document(self, path, query):
         moved = {"from": self.names[2], "to": self.names[1], "reason": "its home is unreachable"}
         moves = {"moves": [moved | {"decided_at_ms": self.began_ms, "opened_at_ms": self.began_ms + 840}]}
@@ -209,7 +233,7 @@ class MadeUpCluster:
             "application/history": lambda: {"revisions": self.revisions()},
             "modules": lambda: {"modules": []},
             "modules/aircraft": self.module,
-            "entities/aircraft": lambda: {"ids": [f"N{number}HA" for number in range(380, 404)]},
+            "listing/aircraft": lambda: self.listing(**query),
         }
         if path in fixed:
             return fixed[path]()
@@ -256,8 +280,10 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         self.server.calls += 1
         document = self.server.cluster.document(url.path[4:], dict(urllib.parse.parse_qsl(url.query)))
         self.send_response(200)
+        lines, subtype = (document, "jsonl") if isinstance(document, list) else ([document], "json")
+        self.send_header("Content-Type", f"application/{subtype}")
         self.end_headers()
-        self.wfile.write(json.dumps(document).encode())
+        self.wfile.write("".join(json.dumps(line) + "\n" for line in lines).encode())
 
     def log_message(self, *_):
         pass

@@ -1,4 +1,4 @@
-"""Makes the README's picture: the dashboard of three real hosts, two minutes into a replay of flights.
+"""Makes the README's picture: the dashboard of the demo after two minutes, with both pipelines.
 
     ./dev build && /usr/bin/python3 -B tests/process/dashboard/readme_picture.py [--build DIR]
 
@@ -6,11 +6,17 @@ Needs Debian's chromium-driver, python3-selenium, python3-pil and fonts-inter.
 """
 
 import argparse
+import contextlib
 import io
-import os
 import pathlib
+import subprocess
+import sys
 
-from PIL import Image
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "demo"))
+
+from browser import Browser  # noqa: E402
+from PIL import Image  # noqa: E402
+from terminal import Terminal  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
@@ -21,20 +27,21 @@ def main():
     parser.add_argument("--rate", type=int, default=2_000, help="flights a second")
     options = parser.parse_args()
     build = options.build.resolve()
-    os.environ["SHOAL_BINARY"] = str(build / "shoal")
-    os.environ["SHOAL_AIRCRAFT_MODULE"] = str(build / "modules/aircraft.so")
-    os.environ["SHOAL_REPLACEMENT_MODULE"] = str(build / "modules/aircraft-1.1.so")
-    from browser import Browser
-    from flights_cluster import FlightsCluster
-
-    with FlightsCluster(partitions=24) as cluster, Browser() as browser:
-        first, *_ = cluster.start()
-        cluster.feed(options.rate)
-        browser.emulate(1120, "light", scale=1.5)
-        browser.open(f"http://127.0.0.1:{first.port}/ui/#/?by=work", "last 1 min")
-        cluster.start_canary()
-        browser.wait_for("last 2 min", "(5 %)", "No issues")
+    command = [build / "shoal", "demo", "--rate", str(options.rate)]
+    with Browser() as browser, contextlib.closing(Terminal(command)) as demo:
+        url, address = demo.expect(r"dashboard: (http://(\S+)/ui/)").groups()
+        demo.type("a")
+        demo.expect("it runs on all hosts")
+        canary = ["module", "load", build / "modules/aircraft-1.1.so", "--share", "5"]
+        subprocess.run([build / "shoal", *canary, "--management", address], check=True)
+        browser.emulate(1280, "light", scale=1.5)
+        browser.open(f"{url}#/?by=work")
+        while "last 2 min" not in browser.text():
+            demo.expect(r"\rdone ")
+        browser.wait_for("(5 %)", "No issues")
         picture = Image.open(io.BytesIO(browser.picture())).convert("RGB")
+        demo.type("q")
+        demo.expect("nothing is left behind")
     picture.quantize(256, Image.Quantize.MEDIANCUT).save(ROOT / "docs/dashboard.png", optimize=True)
 
 

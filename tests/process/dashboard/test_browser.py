@@ -2,6 +2,7 @@
 Method: Chromium shows a real cluster and a large made-up one. Each view is audited with axe-core and saved
 as a picture in SHOAL_PICTURES, light and dark, wide and narrow. Only a long run does this."""
 
+import itertools
 import os
 import pathlib
 import re
@@ -11,18 +12,28 @@ import unittest
 import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "ingress"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "demo"))
 
 import made_up_cluster  # noqa: E402
 from browser import Browser, axe_script, check_browser  # noqa: E402
 from flights_cluster import FlightsCluster  # noqa: E402
 from ingress_host import Credentials, Ingress  # noqa: E402
 from requirements import main_guard  # noqa: E402
+from terminal import Terminal  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 PICTURES = pathlib.Path(os.environ["SHOAL_PICTURES"])
 MARKUP = "<img src=x onerror=alert(1)>'"
 HOSTILE_ID = f"-{MARKUP}$(id)%41?#&"
 ENTER, DOWN = "\ue007", "\ue015"
+# The nodes and labels of the pipeline that overlap another one, or are cut off.
+MISPLACED = """
+const all = [...document.querySelectorAll(".node, .edge")], box = (one) => one.getBoundingClientRect();
+const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+const within = (a, b) => a.left >= b.left && a.right <= b.right && a.top >= b.top && a.bottom <= b.bottom;
+return all.filter((one) => !within(box(one), box(one.closest(".extent"))) ||
+  all.some((other) => other !== one && meet(box(one), box(other)))).map((one) => one.textContent);
+"""
 
 
 def why(about):
@@ -44,6 +55,7 @@ class Dashboard(unittest.TestCase):
             (PICTURES / f"{name}-{width}-{scheme}.png").write_bytes(self.browser.picture())
             with self.subTest(name=name, width=width, scheme=scheme):
                 self.assertEqual([], self.browser.audit())
+                self.assertEqual([], self.browser.run(MISPLACED))
         self.assertEqual([], self.browser.errors(), name)
 
     def visit(self, url, views):
@@ -71,7 +83,7 @@ class Dashboard(unittest.TestCase):
         views = {
             "entity": (why("aircraft N14228"), '"flights"'),
             "host": (why("host-2"), "aircraft/"),
-            "type": (why("aircraft"), "Some entities"),
+            "type": (why("aircraft"), "distance_miles"),
             "partition": (why("flights/17"), "Moves"),
             "unknown": (why("flihgts/17"), "flights/17"),
             "modules": ("modules", "1.1.0"),
@@ -129,6 +141,8 @@ class Dashboard(unittest.TestCase):
         sign_in(tokens["caller"], "lacks the right monitor")
         sign_in(tokens["watcher"], "aircraft N14228", "lacks the right read:aircraft")
         self.assertNotIn('"flights"', browser.text())
+        browser.open(f"{url}/ui/#/{why('aircraft')}", "Page 1", "lacks the right read:aircraft")
+        browser.driver.back()
         browser.find("header button").click()
         browser.wait_for("Sign in")
         sign_in(tokens["reader"], '"flights"')
@@ -184,6 +198,88 @@ class Dashboard(unittest.TestCase):
         self.inspect("live")
         self.assertEqual(0, browser.run("return document.querySelectorAll('main img').length"))
 
+    def edges(self):
+        return dict(text.split(": ") for text in self.browser.texts(".edge"))
+
+    def test_the_pipeline_of_the_demo(self):
+        browser, demo = self.browser, Terminal([os.environ["SHOAL_BINARY"], "demo", "--rate", "500"])
+        self.addCleanup(demo.close)
+        self.addCleanup(demo.expect, "nothing is left behind")
+        self.addCleanup(demo.type, "q")
+        demo.expect("no tailnum.*become dead letters")
+        url = demo.expect(r"dashboard: (\S+)\r")[1]
+        demo.type("a")
+        demo.expect("it runs on all hosts")
+        browser.open(url, "24 shards", "the flight has no tail number")
+        expected = {"flights to aircraft", "aircraft to alerts", "alerts to alert", "alert to airport"}
+        expected.add("aircraft to dead letters")
+        flowing = set()
+
+        def all_have_flowed():
+            demo.expect(r"\rdone ")
+            flowing.update(edge for edge, rate in self.edges().items() if rate != "0/s")
+            return flowing >= expected
+
+        wait_until(all_have_flowed, lambda: f"each edge has had a rate: {flowing}", 120)
+        self.assertEqual(expected, set(self.edges()))
+        self.inspect("demo")
+        groups = map(str.split, browser.texts(".group"))
+        cells = [(name, int(number)) for name, *numbers in groups for number in numbers]
+        self.assertCountEqual(itertools.product(("aircraft", "airport", "alert"), range(8)), cells)
+        browser.open(f"{url}#/{why('airport')}&prefix=BW", "longest_delay_minutes")
+        self.assertEqual(["BWI", "851", "N942MQ"], browser.texts(".states td"))
+
+    def test_a_pipeline_with_cycles(self):
+        server = self.enterContext(made_up_cluster.Server(hosts=4, shards=200))
+        self.browser.open(f"{server.url}/ui/", "failed")
+        edges = self.edges()
+        del edges["flights to aircraft"]
+        expected = {"aircraft to airport": "17,000/s", "airport to aircraft": "12/s"}
+        expected |= {"airport to gusts": "3.0/s", "gusts to weather": "3.0/s", "weather to aircraft": "0/s"}
+        expected |= {"aircraft to alerts": "313/s", "aircraft to dead letters": "0.4/s"}
+        self.assertEqual(expected | {"airport to airport": "45/s"}, edges)
+        self.inspect("cycles")
+        server.cluster.version = 1
+        self.browser.wait_for("shoal cluster raise-version 2")
+
+    def test_the_states_of_a_type(self):
+        cluster = self.enterContext(FlightsCluster(partitions=6))
+        browser, url = self.browser, f"http://127.0.0.1:{cluster.start()[0].port}/ui/#/{why('aircraft')}"
+        browser.open(url, "It has no entities")
+        miles = {f"N{number}": str(100 + number) for number in range(44)} | {HOSTILE_ID: "7", "a/b +ü": "8"}
+        cluster.feed_rows((tailnum, MARKUP, distance) for tailnum, distance in miles.items())
+        wait_until(
+            lambda: cluster.hosts[0].shoal("entity", "list", "aircraft")[1].count("\n") == len(miles),
+            "all aircraft exist",
+        )
+
+        def page(button, *texts):
+            browser.press(button)
+            browser.wait_for(*texts)
+            column = browser.texts(".states th").index("distance_miles") + 1
+            return list(zip(browser.texts(".states a"), browser.texts(f".states td:nth-child({column})")))
+
+        def search(prefix):
+            browser.find(".pager input").clear()
+            browser.find(".pager input").send_keys(prefix)
+            return dict(page("Search", "Page 1"))
+
+        pages = [page("Refresh", "Page 1"), page("Next", "Page 2"), page("Next", "Page 3")]
+        self.assertEqual([20, 20, 6], list(map(len, pages)))
+        self.assertEqual(miles, dict(itertools.chain(*pages)))
+        self.assertEqual(["Next"], browser.texts("[aria-disabled=true]"))
+        self.assertEqual(pages[1], page("Previous", "Page 2"))
+        self.inspect("states")
+        self.assertEqual({"N4", "N40", "N41", "N42", "N43"}, set(search("N4")))
+        self.assertEqual({"a/b +ü": "8"}, search("a/b +"))
+        self.assertEqual({HOSTILE_ID: "7"}, search(HOSTILE_ID))
+        self.assertEqual([], browser.texts("main img"))
+        browser.driver.refresh()
+        browser.wait_for(HOSTILE_ID)
+        browser.find(".states a").click()
+        browser.wait_for('"distance_miles": 7')
+        browser.open(f"{url}&prefix=X", "No id begins with X")
+
     def test_a_hundred_hosts_with_ten_thousand_shards(self):
         server = self.enterContext(made_up_cluster.Server(hosts=100, shards=10_000))
         views = {
@@ -191,6 +287,7 @@ class Dashboard(unittest.TestCase):
             "large-work": ("?by=work", "≥ 0.4 %"),
             "large-issues": ("why", "shoal-99"),
             "large-host": (why("shoal-1"), "aircraft/9901"),
+            "large-type": (why("aircraft"), str(2**63 - 1)),
             "large-modules": ("modules", "fails more often"),
             "large-timeline": ("timeline", made_up_cluster.MARKUP),
             "large-live": (watch("aircraft N384HA"), "312 turns not shown"),

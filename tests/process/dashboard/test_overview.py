@@ -30,6 +30,12 @@ class Overview(unittest.TestCase):
             lambda seen: [bool(one["entities"] and one["work_us"]) for one in seen["shards"]] == [True, True],
             "the shards of another host are measured",
         )
+        edges = [("aircraft", "records", "alerts"), ("aircraft", "dead_letters", None)]
+        wait_for(
+            "/v1/overview",
+            lambda seen: [(one["from"], one["kind"], one["to"]) for one in seen["edges"]] == edges,
+            "the aircraft have emitted alerts, and refused flights",
+        )
         self.assertIn("of 3 hosts, 6 shards", first.shoal("top", "--once", "--timeout", "60s")[1])
 
         cluster.start_canary()

@@ -19,6 +19,7 @@ class Rates {
     for (const SourceStatus& source : now_.status.sources) {
       const SourceStatus earlier = find_named(before_.status.sources, source.name);
       SourceActivity shown{source.name, source.type, source.state, rate(earlier.in_total, source.in_total)};
+      shown.topics = source.topics;
       for (const PartitionStatus& partition : source.partitions) add_lag(shown, partition);
       totals.add({.records_in = shown.records_in,
                   .records_done = rate(earlier.done_total, source.done_total),
@@ -35,6 +36,10 @@ class Rates {
     }
     for (const TypeStatus& type : now_.status.types) report.types.push_back(type_activity(type));
     for (const auto& [type, counters] : now_.shards) add_shards(type, counters, report.shards);
+    for (const auto& [edge, total] : now_.edges) {
+      const auto earlier = before_.edges.find(edge);
+      report.edges.push_back({edge, rate(earlier == before_.edges.end() ? 0 : earlier->second, total)});
+    }
     return report;
   }
 

@@ -29,6 +29,7 @@ struct ActivitySample {
   std::vector<ModuleInfo> modules{};
   std::map<std::string, std::vector<ShardCounters>> shards{};  // by type, then indexed by shard
   std::uint64_t busy_percent = 0;                              // since the previous sample
+  std::map<Edge, std::uint64_t> edges{};                       // the totals
 };
 
 class ActivityMeter {

@@ -41,6 +41,7 @@ void add_report(Overview& overview, const HostReport& report) {
   for (const SourceActivity& source : report.sources) {
     merge_named(overview.sources, source, [&source](SourceActivity& sum) {
       if (sum.state == "running") sum.state = source.state;
+      if (sum.topics.empty()) sum.topics = source.topics;
       round_rate(sum.records_in += source.records_in);
       sum.lag += source.lag;
       sum.lag_ms = std::max(sum.lag_ms, source.lag_ms);
@@ -55,6 +56,14 @@ void add_report(Overview& overview, const HostReport& report) {
   for (const SinkActivity& sink : report.sinks)
     merge_named(overview.sinks, sink,
                 [&sink](SinkActivity& sum) { round_rate(sum.emitted += sink.emitted); });
+}
+
+void add_edges(Overview& overview, const Reports& reports) {
+  std::map<Edge, double> sums;
+  for (const auto& [member, report] : reports) {
+    for (const auto& [edge, rate] : report.edges) round_rate(sums[edge] += rate);
+  }
+  for (const auto& [edge, rate] : sums) overview.edges.push_back({edge, rate});
 }
 
 void add_issues(Overview& overview, Reports& reports) {
@@ -138,6 +147,8 @@ ClusterActivity::ClusterActivity(const ClusterLayout& layout, const MemberReplie
     round_rate(host.turns = report.totals.records_done + report.totals.messages);
     for (const TypeActivity& type : report.types) host.entities += type.entities;
   }
+  merged_.cluster_version = layout.cluster_version;
+  add_edges(merged_, reports);
   add_issues(merged_, reports);
 
   shards_.resize(merged_.hosts.size());
@@ -166,12 +177,16 @@ Overview ClusterActivity::overview(const OverviewQuery& query) const {
   constexpr std::string_view state_symbols = " om?";  // indexed by ShardActivity::State
   Overview overview = merged_;
   overview.levels = levels_of(shards_, query.by);
+  std::size_t shard_count = 0;
+  for (const TypeActivity& type : overview.types) shard_count += type.shards;
   for (std::size_t index = 0; index < shards_.size(); ++index) {
     HostActivity& host = overview.hosts[index];
     const std::string* type = nullptr;
     for (const ShardActivity& shard : shards_[index]) {
       if (type != nullptr && *type != shard.type) host.cells += ' ';
       type = &shard.type;
+      if (shard_count <= named_cells_max)
+        host.cell_names.push_back(*type + '/' + std::to_string(shard.shard));
       const auto above = std::ranges::upper_bound(overview.levels, measure_of(shard, query.by));
       host.cells += shard.state == ShardActivity::State::open
                         ? static_cast<char>('0' + (above - overview.levels.begin()))

@@ -20,12 +20,15 @@ struct ClusterLayout {
   std::string host{};
   std::shared_ptr<const ClusterView> view{};  // null unless this host has joined a cluster
   std::vector<TypeHomes> homes{};
+  std::uint32_t cluster_version = 1;
 };
 
 class ClusterActivity {
  public:
   // Further issues are omitted, so that the overview stays small when everything is wrong.
   static constexpr std::size_t issues_bytes_max = 4'096;
+  // The cells of a larger cluster have no names, for the same reason.
+  static constexpr std::size_t named_cells_max = 256;
 
   // Each reply holds an encoded HostReport.
   ClusterActivity(const ClusterLayout& layout, const MemberReplies& replies);

@@ -43,6 +43,7 @@ void wire_fields(Codec& codec, SourceActivity& source) {
   rate_field(codec, source.records_in);
   codec.number("lag", source.lag);
   codec.number("lag_ms", source.lag_ms);
+  if (codec.since(2)) codec.list("topics", source.topics, Codec::any_size);
 }
 
 void wire_fields(Codec& codec, TypeActivity& type) {
@@ -59,6 +60,13 @@ void wire_fields(Codec& codec, SinkActivity& sink) {
   codec.note("name", sink.name);
   codec.note("topic", sink.topic);
   rate_field(codec, sink.emitted);
+}
+
+void wire_fields(Codec& codec, EdgeActivity& activity) {
+  codec.note("from", activity.edge.from);
+  codec.choice("kind", activity.edge.kind, Edge::Kind::dead_letters);
+  codec.note("to", activity.edge.to);
+  rate_field(codec, activity.rate);
 }
 
 void wire_fields(Codec& codec, ShardActivity& shard) {
@@ -81,6 +89,7 @@ void wire_fields(Codec& codec, HostReport& report) {
   codec.number("issues_omitted", report.issues_omitted);
   codec.list("watermarks", report.event_time.types, cluster::wire_list_max, json_field);
   codec.list("source times", report.event_time.sources, cluster::wire_list_max, json_field);
+  if (codec.since(2)) codec.list("edges", report.edges, Codec::any_size, wire_fields);
 }
 
 void wire_fields(Codec& codec, PeriodTotals& period) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <memory>
 
+#include "cluster/version.hpp"
 #include "host/api/json_codec.hpp"
 #include "host/features/diagnostics/overview/cluster_activity.hpp"
 #include "host/features/diagnostics/overview/report_wire.hpp"
@@ -81,7 +82,7 @@ void add_overview_routes(RouteTable& routes, ActivityApi& activity, const FindCl
       routes, host, endpoints::show_overview, [host] { return encode_report(host.activity.report()); },
       [host] {
         ClusterLayout layout{wall_clock_ms(), host.activity.host_name(), joined_view(host),
-                             host.activity.homes()};
+                             host.activity.homes(), cluster::active_version()};
         return [layout = std::move(layout)](const MemberReplies& replies) {
           return ClusterActivity(layout, replies);
         };

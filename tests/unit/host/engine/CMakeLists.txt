@@ -121,6 +121,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     ../base/chunked_array_test.cpp
     ../base/hash_index_test.cpp
     counters/blockers_test.cpp
+    counters/edge_counters_test.cpp
     counters/latency_histogram_test.cpp
     counters/latency_window_test.cpp
     counters/log_bound_test.cpp

@@ -91,6 +91,21 @@ TEST_F(MessagesTest, AFailedTurnSendsNothing) {
   EXPECT_EQ(answer("b1", "read"), "");
 }
 
+TEST_F(MessagesTest, AnEdgeCountsTellsAndAsksButNoRepliesOrFailedTurns) {
+  tell("c0", "tell b1 note lost;fail now");
+  EXPECT_EQ(answer("c0", "read"), "");
+  tell("a0", "tell b1 note told;ask 30000 b1 reply asked");
+  EXPECT_EQ(notes("a0", "got asked"), "got asked");
+  tell("a0", "will d1;tell d1 note last;stop");
+  EXPECT_EQ(notes("d1", "last,a0 1"), "last,a0 1");
+  std::map<TypeNumber, std::uint64_t> sent;
+  for (const auto& lane : counters_)
+    lane->edges.messages.for_each(
+        [&](std::uint32_t to, std::uint64_t count) { sent[TypeNumber{to}] += count; });
+  EXPECT_EQ(sent.size(), 1U);
+  EXPECT_EQ(sent[default_type_], 4U);
+}
+
 TEST_F(MessagesTest, ATraceparentGoesOnWithWhatATurnSends) {
   const std::string trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
   Message message = make("a0", "tell b0 trace;ask 30000 b1 trace|tell b2 trace|reply x;forward c1 trace");

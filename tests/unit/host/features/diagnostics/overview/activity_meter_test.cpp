@@ -22,6 +22,8 @@ ActivitySample sample_at(std::int64_t time_ms, std::uint64_t records, double lag
   sample.status.record_dead_letters["undecodable"] = records / 100;
   sample.modules.push_back({"flying", "1.0.0", "", "", "", 2, {}});
   sample.shards["aircraft"] = {{false, 9, 9}, {true, records * 1'000, 12}};
+  if (records > 1'000) sample.edges[{"aircraft", Edge::Kind::messages, "airport"}] = 6;
+  sample.edges[{"aircraft", Edge::Kind::records, "alerts"}] = records / 10;
   return sample;
 }
 
@@ -37,6 +39,8 @@ TEST(ActivityMeter, RatesCoverTheTimeBetweenTwoSamples) {
   EXPECT_EQ(report.totals.dead_letters, 20);
   EXPECT_EQ(report.totals.lag_ms, 1'500U);
   EXPECT_EQ(report.sinks.at(0).emitted, 200);
+  EXPECT_EQ(report.edges.at(0).rate, 3) << "a new edge";
+  EXPECT_EQ(report.edges.at(1).rate, 200);
   EXPECT_EQ(report.types.at(0).version, "1.0.0");
   ASSERT_EQ(report.shards.size(), 1U);
   EXPECT_EQ(report.shards[0].shard, 1U);

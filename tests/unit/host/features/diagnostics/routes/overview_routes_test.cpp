@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cluster/version.hpp"
 #include "host/features/diagnostics/overview/cluster_activity.hpp"
 #include "host/features/diagnostics/overview/report_wire.hpp"
 #include "tests/unit/host/http/large_cluster.hpp"
@@ -29,6 +30,7 @@ TEST_F(OverviewRoutesTest, AStandaloneHostShowsItself) {
   EXPECT_EQ(overview["cluster"], nullptr);
   EXPECT_EQ(overview["hosts"], Json::parse(R"([{"name": "host-1", "status": "Up", "busy_percent": 41,
                                                 "entities": 12, "turns": 900.2, "cells": "12",
+                                                "cell_names": ["aircraft/0", "aircraft/1"],
                                                 "zone": null}])"));
   EXPECT_EQ(overview["shards"][1], Json::parse(R"({"type": "aircraft", "shard": 1, "state": "open", "lag": 7,
                                                    "lag_ms": 300, "work_us": 50, "entities": 2})"));
@@ -67,6 +69,20 @@ TEST_F(OverviewRoutesTest, NamesTheMembersThatDoNotAnswerAndShowsTheRest) {
   ASSERT_EQ(overview["unanswered"].size(), 3U);
   EXPECT_EQ(overview["unanswered"][0]["reason"], "it is silent");
   EXPECT_EQ(host_.fake_shards.call_timeout, std::chrono::seconds(1));
+}
+
+TEST_F(OverviewRoutesTest, AddsUpTheEdgesOfAllMembers) {
+  cluster::activate(2);
+  HostReport report = report_with_shards({});
+  report.edges = {{{"a", Edge::Kind::records, "b"}, 0.1}};
+  add_member("first", answer_with(report));
+  report.edges = {{{"a", Edge::Kind::records, "b"}, 0.2}, {{"a", Edge::Kind::messages, "b"}, 5}};
+  report.sources[0].topics = {"flights"};
+  add_member("second", answer_with(report));
+  const Json overview = document("/v1/overview");
+  EXPECT_EQ(overview["edges"], Json::parse(R"([{"from": "a", "kind": "messages", "to": "b", "rate": 5},
+                                               {"from": "a", "kind": "records", "to": "b", "rate": 0.3}])"));
+  EXPECT_EQ(overview["sources"][0]["topics"], Json::array({"flights"}));
 }
 
 TEST_F(OverviewRoutesTest, AMemberAnswersWithItsOwnReportOnly) {
@@ -135,14 +151,18 @@ TEST(HistoryMergeTest, AddsUpTheFinishedPeriodsOfTheLastHour) {
 }
 
 TEST(ReportWireTest, RejectsEveryTruncationAndSurvivesEveryChangedByte) {
+  cluster::activate(2);
   HostReport report = report_with_shards({0, 1});
   report.issues = {{"code", "message"}};
   report.event_time = {{{.type = "aircraft", .held_by = WatermarkHold{}}}, {{.source = "flights"}}};
+  // A report of cluster version 1 ends before the number of edges.
+  const std::size_t former_end = encode_report(report).size() - sizeof(std::uint16_t);
+  report.edges = {{{"aircraft", Edge::Kind::records, "alerts"}, 1}};
   const std::string bytes = encode_report(report);
   EXPECT_EQ(encode_report(decode_report(bytes + "later fields").value()), bytes);
   const ClusterLayout layout{0, "a", nullptr, {{"aircraft", {{1}, {1}}}}};
   for (std::size_t index = 0; index < bytes.size(); ++index) {
-    EXPECT_FALSE(decode_report(bytes.substr(0, index))) << index;
+    EXPECT_EQ(decode_report(bytes.substr(0, index)).has_value(), index == former_end) << index;
     std::string changed = bytes;
     changed[index] = '\xff';
     EXPECT_EQ(ClusterActivity(layout, {{{1, "a", ""}, changed}}).overview({}).hosts.at(0).cells.size(), 2U);
