@@ -7,6 +7,7 @@ import os
 import random
 import re
 import tempfile
+import time
 import unittest
 
 import confluent_kafka
@@ -35,6 +36,16 @@ class Forwarding(RoundsCase):
         self.why(rf"% of its records \({misplaced} of {len(records)}\): .* 6 partitions, .* has 4 shards")
         self.host.wait(lambda: self.host.shoal("why", "tally")[0] == 0, "forwarding is not an issue")
         self.assertRegex(self.host.get("/metrics")[1], rf"records_forwarded_total{{.*}} {misplaced}\n")
+
+    def test_rejected_records_without_keys_do_not_count_as_reordered(self):
+        self.prepare(4)
+        self.start()
+        producer, now_ms = topics.producer(self.bootstrap), int(time.time() * 1000)
+        for partition in range(4):
+            producer.produce(self.topic, value="{}", partition=partition, timestamp=now_ms - partition)
+            self.assertEqual(0, producer.flush(60))
+            self.host.wait_finished(partition + 1)
+        self.assertRegex(self.host.get("/metrics")[1], r'reordered_records_total{type="tally"} 0\n')
 
     def test_a_record_behind_an_open_transaction_is_not_overtaken(self):
         self.prepare(2, partitioner="number")

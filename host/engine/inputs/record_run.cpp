@@ -197,7 +197,7 @@ bool RecordRun::run_batch() {
     result = refuse(record, tag, DeadLetterReason::crashed, why_crashed);
   } else if (result.reason == DeadLetterReason::none) {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
-    if (running_->watches_order && result.reason != DeadLetterReason::misplaced_key) [[unlikely]]
+    if (running_->watches_order && result.reason == DeadLetterReason::none) [[unlikely]]
       ctx_.watch_order(partition.shard(), heading.hash, partition.source_number(), record);
   }
   RecordEnd end = RecordEnd::done;
