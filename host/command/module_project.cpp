@@ -131,7 +131,7 @@ class PythonProject final : public ModuleProject {
                     {directory.string(), "--output", output_.string(), "--inputs", inputs_.string()});
   }
 
-  // The bundle is always written anew. A save thus repeats a load that was refused for a missing package, and
+  // The bundle is always rewritten. A save thus repeats a load that was refused for a missing package, and
   // a renamed project leaves no second bundle.
   std::optional<Files> build(DevProcesses& processes) override {
     std::error_code ignored;
