@@ -407,11 +407,15 @@ void RevisionCheck::conclude(Work& work) const {
     if (!module.tried_sha256.empty()) options_.runtime->passed_trial(module.tried_sha256);
     if (module.replaced)
       add_losses(module.target, *module.replaced, *module.signature, module.failed_rollback, work.verdict);
+    // A host that has failed to load the module's current file cannot tell which types are new.
+    const bool knows_former_types =
+        module.replaced || work.current.find(Document::Kind::module, module.target.module) == nullptr;
+    const bool may_add_types = knows_former_types && module.target.since == work.revision().number;
     for (const auto& [type, shown] : module.signature->types) {
       const auto running = work.types.find(type);
       const bool was_unused = running != work.types.end() && running->second.shards == 0 &&
                               types_in_revision.contains(type) && !types_in_current.contains(type);
-      if (was_unused || (running == work.types.end() && module.target.since == work.revision().number))
+      if (was_unused || (running == work.types.end() && may_add_types))
         work.verdict.new_types[type] = new_type_text(work.config, type, shown);
       const auto [provider, is_first] = providers.emplace(type, module.target.module);
       if (is_first) continue;

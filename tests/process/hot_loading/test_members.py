@@ -208,6 +208,24 @@ class HostFiles(ClusterCase):
         self.wait_runs(a, "steady", "2")
         self.assert_all(a, 2, "2")
 
+    def test_a_host_that_cannot_load_the_module_plans_like_the_others(self):
+        a, b, c = self.make_cluster(None)
+        self.cluster.start([a, b]).wait_up([a, b])
+        a.apply(self.application("1"))
+        self.assert_all(a, 1, "1")
+        self.edit_configuration(c, 'refuse = "nothing"', 'refuse = "1"')
+        c.start().wait(lambda: "told to refuse" in c.log(100_000), "c fails to load the module")
+        for host in a, c:
+            host.wait_members(dict.fromkeys("abc", "Up"))
+
+        for table, text in ({"durability": "state", "shards": 3}, "set shards = 6"), ({}, "would start empty"):
+            self.assertIn(text, c.apply(self.application("2") | {"types.tally": table}, code=1))
+        self.assertIn("needs --allow dead-letters", c.apply(self.application("2 no-add"), code=1))
+        plan = c.apply(self.application("2 spare"))
+        self.assertRegex(plan, r"\+ type +spare")
+        self.assertNotRegex(plan, r"\+ type +tally")
+        self.assert_all(c, 2, "2 spare")
+
     def test_a_joining_host_names_the_value_that_it_lacks(self):
         a, b, c = self.make_cluster(None)
         self.cluster.start([a, b]).wait_up([a, b])
