@@ -339,15 +339,18 @@ TEST_F(Rows, HaveLimitsPerKeyAndPerTurn) {
     store.words.insert(ctx, longest);
     EXPECT_FALSE(store.words.contains(ctx, longest + 'x'));
     EXPECT_FALSE(store.words.erase(ctx, longest + 'x'));
-    for (int i = 0; i < 600; ++i) store.pairs.put(ctx, {longest.substr(9), 0}, i);
+    for (int i = 0; i < 16'200; ++i) store.pairs.put(ctx, {longest.substr(9), 0}, i);
   });
   EXPECT_THAT(attempt([&](Context& ctx, Store& store) { store.words.insert(ctx, longest + 'x'); }).error,
               AllOf(HasSubstr("xx... of 'words'"), HasSubstr("use a shorter key")));
-  const Turn turn = attempt([&](Context& ctx, Store& store) {
-    for (int i = 0; i < 600; ++i) store.words.insert(ctx, std::to_string(i) + longest.substr(3));
-  });
-  EXPECT_THAT(turn.error, HasSubstr("spread them over several turns"));
+  const auto insert = [&](int count) {
+    return attempt([&](Context& ctx, Store& store) {
+      for (int i = 0; i < count; ++i) store.words.insert(ctx, std::to_string(i) + longest.substr(5));
+    });
+  };
+  EXPECT_THAT(insert(16'200).error, HasSubstr("spread them over several turns"));
   EXPECT_EQ(kit.rows("a").size(), 2U);
+  EXPECT_TRUE(insert(16'000).ok());
 }
 
 TEST(RowTypes, MayHaveOnlyRowsWhichNeedATurn) {

@@ -22,7 +22,7 @@ using Rows = std::map<std::string, std::string, std::less<>>;
 
 class TurnRows {
  public:
-  static constexpr std::size_t changed_bytes_max = 500'000;
+  static constexpr std::size_t changed_bytes_max = 16 * 1024 * 1024;  // the default of journal.turn_size_max
   static constexpr std::size_t row_overhead_bytes = 20;
 
   // Requires: `rows` outlives this object.
