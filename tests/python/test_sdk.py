@@ -5,6 +5,6 @@ import sys
 
 import environment
 
-python = environment.activate()
+python = environment.activate("attrs==26.2.0")
 folder = environment.ROOT / "tests/python/unit"
 os.execv(python, [python, "-B", "-m", "pytest", "--quiet", "-p", "no:cacheprovider", folder, *sys.argv[1:]])

@@ -4,7 +4,7 @@ msgspec skips unknown fields, so they are split off before decoding, and merged 
 C++, that is impossible inside a container, whose elements have no stable path.
 """
 
-from typing import Any
+from typing import Any, get_origin
 
 import msgspec
 from msgspec import inspect
@@ -22,6 +22,21 @@ Unknown = dict[Path, Any]
 
 def removed_fields(cls: type) -> list[str]:
     return list(getattr(cls, "__removed__", ()))
+
+
+def prepare_stored_type(annotation: object, user: str) -> inspect.Type:
+    """Like `prepare_type`, but also refuses private fields of attrs classes, which msgspec never encodes."""
+    info = prepare_type(annotation, user)
+    for one in (info, *nested_types(info)):
+        if isinstance(one, inspect.DataclassType):
+            cls = get_origin(one.cls) or one.cls
+            for field in getattr(cls, "__attrs_attrs__", ()):
+                if field.name.startswith("_"):
+                    raise TypeError(
+                        f"{user} has the attrs class {cls.__name__}, whose private field '{field.name}' "
+                        "would not be stored: remove the leading underscore, or use a dataclass"
+                    )
+    return info
 
 
 def split_unknown(info: inspect.Type, data: Any, path: Path = ()) -> Unknown:
@@ -82,7 +97,7 @@ class StateCodec:
     """A state is JSON."""
 
     def __init__(self, cls: type) -> None:
-        self.info = prepare_type(cls, f"a field of {cls.__name__}")
+        self.info = prepare_stored_type(cls, f"a field of {cls.__name__}")
         self.decode = msgspec.json.Decoder[Any](cls).decode
         self.check_attributes = attribute_check(self.info)
         has_structs = any(isinstance(one, STRUCTS) for one in nested_types(self.info))
@@ -120,7 +135,7 @@ class RowCodec:
 
     def __init__(self, annotation: Any, user: str) -> None:
         self.annotation = annotation
-        self.info = prepare_type(annotation, user)
+        self.info = prepare_stored_type(annotation, user)
         self.check_attributes = attribute_check(self.info)
 
     def encode(self, value: object) -> bytes:

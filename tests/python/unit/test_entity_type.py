@@ -5,6 +5,7 @@ import types
 from dataclasses import dataclass
 from datetime import timedelta
 
+import attrs
 import cards
 import msgspec
 import pytest
@@ -13,7 +14,13 @@ from shoal._entity_type import FIRST_MESSAGE_TURN, EntityType, entity_types
 from shoal._method import crc32c
 from shoal._schemas import message_schemas
 from shoal._simulated_turn import Input, SimulatedTurn, Stored
+from shoal._stored import RowCodec
 from shoal.testing import Kit
+
+
+@attrs.define
+class Meter:
+    _total: int = 0
 
 
 @pytest.mark.parametrize(
@@ -31,6 +38,8 @@ from shoal.testing import Kit
         ("@shoal.handler\n def f(self, ctx, *, a): ...", r"\(self, ctx, body\)"),
         ("lock: complex = 1j", "complex, which cannot be decoded"),
         ("rows: shoal.Deque[int] = shoal.Deque(int)", "remove its annotation"),
+        ("meters: list[Meter | None] = []", "Meter, whose private field '_total' would not be stored"),
+        ("rows = shoal.Map(int, Meter)", "Meter, whose private field '_total' would not be stored"),
         ("rows = shoal.Map(float, int)", "a key is an int"),
         ("a = shoal.Deque(int); b = shoal.Deque(int, name='a')", "'a' in A must be unique"),
         ("hours = shoal.Windows(int, every=timedelta(1))", "@hours.closed"),
@@ -43,10 +52,23 @@ from shoal.testing import Kit
 )
 def test_a_bad_declaration_is_refused(member, text):
     module = types.ModuleType("local")
-    vars(module).update(shoal=shoal, timedelta=timedelta)
+    vars(module).update(shoal=shoal, timedelta=timedelta, Meter=Meter)
     with pytest.raises(TypeError, match=text):
         exec(f"class A(shoal.Entity):\n {member}\n @shoal.handler\n def get(self, ctx): ...", vars(module))
         entity_types(module)
+
+
+def test_public_fields_of_attrs_and_private_ones_of_dataclasses_are_stored():
+    @dataclass
+    class Inner:
+        _total: int = 0
+
+    @attrs.define
+    class Outer:
+        inner: Inner
+
+    codec = RowCodec(Outer, "a row")
+    assert codec.decode(codec.encode(Outer(Inner(3))))[0] == Outer(Inner(3))
 
 
 def test_only_the_hooks_that_a_type_uses_are_declared():
