@@ -23,6 +23,9 @@ void SendQueue::put(Item item) {
 
 void SendQueue::close() {
   is_closed_.store(true);
+  // This exchange is ordered with the one in `wake`. Without it, the queues' relaxed loads could precede the
+  // store, and miss the item of a `put` that has not seen it.
+  is_woken_.exchange(true);
   drop_all();
 }
 
