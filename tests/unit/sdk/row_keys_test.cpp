@@ -60,6 +60,8 @@ TEST(RowKeys, AreOrderedLikeTheirValues) {
 // Stored rows depend on these bytes.
 TEST(RowKeys, HaveAFixedEncodingThatIgnoresTheIntegerType) {
   EXPECT_EQ(encoded(std::tuple{"a\0\1"s, 0, 258, -1, -257}), "\2a\1\1\1\2\0\x20\x22\1\2\x1F\x1D\xFE\xFF"s);
+  enum class Mark : char { last = '\xFF' };  // `char` is unsigned on arm64
+  EXPECT_EQ(encoded(Mark::last), encoded(-1));
   EXPECT_EQ(encoded(std::uint8_t{200}), encoded(std::int64_t{200}));
 }
 

@@ -153,8 +153,10 @@ template <Enum T>
 struct NumberOf<T> {
   using Base =
       std::conditional_t<Boolean<std::underlying_type_t<T>>, std::uint8_t, std::underlying_type_t<T>>;
-  using type =
-      std::conditional_t<std::is_signed_v<Base>, std::make_signed_t<Base>, std::make_unsigned_t<Base>>;
+  // `char` and `wchar_t` are unsigned on arm64, but stored data must not depend on the architecture.
+  static constexpr bool is_signed =
+      std::is_signed_v<Base> || std::same_as<Base, char> || std::same_as<Base, wchar_t>;
+  using type = std::conditional_t<is_signed, std::make_signed_t<Base>, std::make_unsigned_t<Base>>;
 };
 template <class T>
   requires Duration<T> || TimePoint<T>
