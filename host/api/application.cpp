@@ -12,8 +12,8 @@ static_assert(upload_chunk_bytes <= body_bytes_max);
 void add_options(Fields& fields, ApplyOptions& options) {
   fields
       .add("allow", options.allowed,
-           "The consents: `one-way`, `dead-letters`, `reset`, `drop-type`, `failures`, `pause` and "
-           "`remove=NAME`.")
+           "The consents: `one-way`, `dead-letters`, `reset`, `drop-type`, `failures`, `stored-data`, "
+           "`pause` and `remove=NAME`.")
       .optional();
   fields
       .add("if_revision", options.if_revision,
