@@ -11,6 +11,7 @@
 #include "host/command/command_line.hpp"
 #include "host/features/rehearsal/child.hpp"
 #include "host/loading/module_trial.hpp"
+#include "host/process/free_memory.hpp"
 #include "host/strategies/serve.hpp"
 
 namespace {
@@ -65,6 +66,7 @@ int main(int argument_count, char** arguments) {
   shoal::rehearsal::rehearse_if_asked(argument_count, arguments);
   open_standard_streams();
   end_by_stop_signals();
+  shoal::process::release_free_memory_periodically();
   const shoal::command::Process process{environment_of_process(), std::filesystem::current_path(),
                                         host_name_of_machine(), std::thread::hardware_concurrency()};
   return shoal::command::run_command_line(process, argument_count, arguments);

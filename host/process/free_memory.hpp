@@ -1,5 +1,5 @@
 #pragma once
-// release_free_memory releases free memory that the allocator has cached.
+// Releases free memory that the allocator has cached.
 
 namespace shoal::process {
 
@@ -7,5 +7,10 @@ namespace shoal::process {
 // calling thread's memory is released. This scans the thread's pages, which takes a few milliseconds per
 // gigabyte. [any-thread]
 void release_free_memory();
+
+// Makes every thread that allocates, including librdkafka's, release its empty pages every few seconds.
+// Otherwise mimalloc keeps a page that other threads have emptied until its owner needs that block size
+// again, so each thread grows towards its peak in every size. Call it before other threads start.
+void release_free_memory_periodically();
 
 }  // namespace shoal::process

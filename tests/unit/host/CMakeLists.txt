@@ -92,3 +92,8 @@ if(NOT SHOAL_SANITIZER)
 endif()
 add_dependencies(unit_host strategy_program)
 target_compile_definitions(unit_host PRIVATE SHOAL_STRATEGY_PROGRAM="${CMAKE_BINARY_DIR}/strategy_program")
+
+if(NOT SHOAL_SANITIZER)
+  find_package(mimalloc REQUIRED)
+  shoal_test(unit_allocator LABEL unit SOURCES process/free_memory_test.cpp LINKS shoal_process mimalloc)
+endif()
