@@ -51,9 +51,11 @@ if(SHOAL_TEST_TIME GREATER 1)  # the long run
     shoal_add_module(utility_${release} SOURCES endurance/utility_module.cpp LINKS shoal::json shoal::msgpack)
     target_compile_definitions(utility_${release} PRIVATE RELEASE=${release})
   endforeach()
+  set(variables SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>
+                SHOAL_UTILITY_MODULES=$<TARGET_FILE_DIR:utility_1>)
   add_test(NAME netns_endurance
            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/endurance/test_endurance.py)
   set_tests_properties(netns_endurance PROPERTIES
     LABELS netns TIMEOUT 3600 SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000
-    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_UTILITY_MODULES=$<TARGET_FILE_DIR:utility_1>")
+    ENVIRONMENT "${variables}")
 endif()

@@ -9,6 +9,7 @@ import tempfile
 from confluent_kafka.admin import ConfigResource
 
 import certificates
+import environment
 import topics
 from broker import Broker
 from network import SERVICES_IP, open_services
@@ -16,16 +17,18 @@ from network_cluster import NetworkCluster
 from shoal_host import SHOAL
 
 MODULES = os.environ.get("SHOAL_UTILITY_MODULES", "")
+DATA_MODULE = f"{MODULES}/distributed-data.so"
 INGRESS_PORT = 8443
 JOURNAL_PREFIX = "shoal-journal-"
-SHARDS = {"intake": 3, "account": 3, "ledger": 3, "hold": 3, "tariff": 2, "meter": 3, "district": 2}
-PARTITIONS = {"transfers": 3, "prices": 2, "readings": 5}
-SINKS = ("receipts", "entries", "account", "ledger", "evictions", "windows")
+SHARDS = dict.fromkeys(("intake", "account", "ledger", "hold", "meter", "folder"), 3)
+SHARDS |= {"tariff": 2, "district": 2}
+PARTITIONS = {"transfers": 3, "prices": 2, "readings": 5, "documents": 3}
+SINKS = ("receipts", "entries", "account", "ledger", "evictions", "windows", "checksums")
 OUTPUTS = (*SINKS, "dead")
 REQUEST_WINDOW_SECONDS = 120
 
 
-def application(outputs):
+def application(outputs, archive):
     """The first revision, as nested tables."""
     account = {"reads": ["tariff"], "request_window": f"{REQUEST_WINDOW_SECONDS}s", "active_entities_max": 40}
     own = {
@@ -41,11 +44,15 @@ def application(outputs):
         "transfers": {"type": "intake", "message": "transfer"},
         "prices": {"type": "tariff", "message": "price"},
         "readings": {"type": "meter", "message": "reading", **timed},
+        "documents": {"type": "folder", "message": "document"},
     }
+    worker = {"local": True, "workers": 1, "reads": ["distributed-data-key"], "change_message": "changed"}
     return {
-        "modules": [{"path": f"{MODULES}/utility_1.so"}],
+        "modules": [{"path": path} for path in (f"{MODULES}/utility_1.so", archive, DATA_MODULE)],
         **{f"types.{name}": {**keyed, "shards": SHARDS[name], **own.get(name, {})} for name in SHARDS},
         "types.intake": {**common, "workers": "partitions"},
+        "types.distributed-data": worker,
+        "types.distributed-data-key": {"durability": "state", "replicated": True, "shards": 1},
         "sources": [
             {"name": name, "topics": [name], "dead_letter_topic": "dead", **source}
             for name, source in sources.items()
@@ -66,7 +73,7 @@ class Deployment:
         settings |= {"offsets.topic.segment.bytes": 1 << 20, "transaction.state.log.segment.bytes": 1 << 20}
         self.broker = stack.enter_context(Broker(settings, ip=SERVICES_IP))
         topics.create(self.broker.bootstrap, PARTITIONS | dict.fromkeys(OUTPUTS, 1))
-        self.application = application(options.outputs)
+        self.application = application(options.outputs, self.pack_archive(0))
         self.token = self.write_secrets()
         # No fault lasts long enough for a host to be downed, unless the fault itself downs it.
         patient = {"downing_stable_after": "10m", "spin": "0s"}
@@ -74,12 +81,22 @@ class Deployment:
         cluster = NetworkCluster(4, patient, tables=self.host_tables(options.log), module_trial="20s", **node)
         stack.callback(cluster.close)
         self.hosts = cluster.hosts
+        for host, zone in zip(self.hosts, "xyzx"):
+            file = host.folder / "shoal.toml"
+            file.write_text(file.read_text("utf-8").replace("[node]", f'[node]\nzone = "{zone}"'), "utf-8")
         *self.members, self.spare = self.hosts
         self.survivor, *self.victims = self.members
         cluster.start(self.members).wait_up(self.members, 600)
         with self.survivor.place.inside():
             self.survivor.apply(self.application)
         self.shorten_segments()
+
+    def pack_archive(self, release):
+        """Returns the path of the bundle, which differs for each release."""
+        source = self.folder / "archive.py"
+        text = pathlib.Path(__file__).with_name(source.name).read_text(encoding="utf-8")
+        source.write_text(f"{text}# {release}\n", encoding="utf-8")
+        return str(environment.pack(source, self.folder / "archive.shoal"))
 
     def write_secrets(self):
         """Returns the ingress's token."""
@@ -124,7 +141,10 @@ class Deployment:
             for shard in self.survivor.call("GET", "/v1/shards")["shards"]:
                 if shard["phase"] != "open":
                     return json.dumps(shard)
-            module = self.survivor.call("GET", "/v1/modules/utility")
-            return None if module["phase"] in ("steady", "canary") else json.dumps(module)
+            for name in ("utility", "archive"):
+                module = self.survivor.call("GET", f"/v1/modules/{name}")
+                if module["phase"] not in ("steady", "canary"):
+                    return json.dumps(module)
+            return None
         except OSError as error:
             return repr(error)

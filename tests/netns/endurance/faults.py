@@ -5,6 +5,7 @@ A fault undoes its harm before it ends. An operation may be refused or time out,
 
 import collections
 import itertools
+import json
 import shutil
 import signal
 import time
@@ -61,8 +62,11 @@ class Faults:
             (self.restart, broker),
             (self.join_and_leave, [deployment.spare]),
         )
-        self.changes = self.deal(self.release, self.release, self.reconfigure)
-        self.operations = self.deal(self.move, self.move, self.settle_letters, self.inspect, self.export)
+        self.changes = self.deal(self.release, self.release, self.release_python, self.reconfigure)
+        self.operations = self.deal(
+            self.move, self.move, self.settle_letters, self.inspect, self.export, self.increment
+        )
+        self.increments = 0  # that were attempted
 
     def deal(self, *choices):
         """Shuffles them again and again, so that a short run has each of them too."""
@@ -206,7 +210,7 @@ class Faults:
 
     def release(self):
         """Switches to the other state version, in half of the cases through a canary, which may be undone."""
-        (module,) = self.deployment.application["modules"]
+        module = self.deployment.application["modules"][0]
         former = module["path"]
         module["path"] = f"{MODULES}/utility_{2 if former.endswith('1.so') else 1}.so"
         if self.dice.random() < 0.5:
@@ -217,11 +221,16 @@ class Faults:
                 yield from self.command("module rollback", "utility")
         yield from self.apply()
 
+    def release_python(self):
+        self.deployment.pack_archive(next(self.numbers))
+        return self.apply()
+
     def reconfigure(self):
-        """Reopens a type and a source, and changes a number of standbys."""
+        """Reopens a type and a source, and changes a latency and a number of standbys."""
         tables, dice = self.deployment.application, self.dice
         reopened, other = (tables[f"types.{name}"] for name in dice.sample(list(SHARDS), 2))
         reopened["backoff_min"] = f"{dice.randint(100, 300)}ms"
+        reopened["latency"] = dice.choice(["0s", "50ms", "200ms"])
         other["standbys"] = dice.choice([0, 1, 1, 2])
         dice.choice(tables["sources"])["commit_interval"] = f"{dice.randint(900, 1_100)}ms"
         return self.apply()
@@ -240,6 +249,22 @@ class Faults:
         yield from self.command("entity list", "account", "--states")
         yield from self.command("entity show", "meter", 0, "--rows")
         yield from self.command("entity watch", "account", 0, seconds=3)
+
+    def increment(self):
+        self.increments += 1
+        return self.command("ask", "distributed-data", 0, "update", '{"key": "k", "operation": "increment"}')
+
+    def counter_issue(self):
+        """Says how the distributed counter has not converged, or None. The survivor loses no update."""
+        values = set()
+        for host in self.deployment.members:
+            with host.place.inside():
+                code, reply, error = host.shoal("ask", "distributed-data", "0", "get", '{"key": "k"}')
+            if code != 0:
+                return error
+            values.add(json.loads(reply).get("value") or 0)
+        is_right = len(values) == 1 and self.counts["ask"] <= min(values) <= self.increments
+        return None if is_right else f"the counter is {values} after {self.counts['ask']} increments"
 
     def export(self):
         folder, config = self.deployment.folder / "export", self.deployment.survivor.folder / "shoal.toml"

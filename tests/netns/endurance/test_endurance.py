@@ -9,8 +9,9 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path[1:1] = [str(HERE.parent), str(HERE.parents[1] / "kafka")]
+sys.path[1:1] = [str(HERE.parent), str(HERE.parents[1] / "kafka"), str(HERE.parents[1] / "python")]
 
+import environment  # noqa: E402
 import requirements  # noqa: E402
 import resources  # noqa: E402
 from deployment import Deployment  # noqa: E402
@@ -48,7 +49,8 @@ class Run:
         began = progressed = time.monotonic()
         tariff, fewest = self.workload.feed.tariff, float("inf")
         while True:
-            missing, issue = self.oracle.missing(began, tariff), self.deployment.health_issue()
+            missing = self.oracle.missing(began, tariff)
+            issue = self.deployment.health_issue() or self.faults.counter_issue()
             if not missing and not issue:
                 break
             if len(missing) < fewest:
@@ -93,4 +95,5 @@ def main():
 
 
 if __name__ == "__main__":
+    environment.activate()  # while PyPI can still be reached
     NETWORK.main_guard(lambda: requirements.main_guard(main))

@@ -176,7 +176,7 @@ struct Meter {
   SHOAL_FIELDS(Meter, recent, sums)
 
   void on(shoal::Context& ctx, const Reading& reading) {
-    sums.add(ctx, [&](std::int64_t& sum) { sum += reading.value; });
+    if (!sums.add(ctx, [&](std::int64_t& sum) { sum += reading.value; })) return;
     ctx.tell({"district", std::to_string(reading.time_ms / 4'000)}, "reading", reading);
     recent.push_back(ctx, reading);
     if (recent.size(ctx) <= 20) return;

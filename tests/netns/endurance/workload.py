@@ -13,6 +13,7 @@ import random
 import ssl
 import threading
 import time
+import zlib
 
 from confluent_kafka import Consumer, TopicPartition
 
@@ -21,6 +22,7 @@ from deployment import INGRESS_PORT, OUTPUTS, PARTITIONS, REQUEST_WINDOW_SECONDS
 
 ACCOUNTS = [f"{kind}/{number}" for kind in ("account", "ledger") for number in range(60)]
 METERS = 35
+FOLDERS = 7
 RECENT_READINGS = 20
 STEP_MS = 20  # of event time
 BATCH_STEPS = 25
@@ -49,12 +51,13 @@ def facts_of(transfer):
 
 
 class Feed:
-    """Each step produces a transfer and a reading, and some also prices and bad records."""
+    """Each step produces a transfer and a reading, and some also prices, documents and bad records."""
 
     def __init__(self, bootstrap, oracle, dice):
         self.producer, self.oracle, self.dice = topics.producer(bootstrap), oracle, dice
         self.records = 0
         self.tariff = 0
+        self.checksums = collections.Counter()  # of each folder's content
         self.recent = collections.defaultdict(collections.deque)
         self.windows = collections.defaultdict(collections.Counter)  # the open ones, by their end
 
@@ -73,11 +76,21 @@ class Feed:
             for key in ("current", str(self.tariff)):
                 self.send("prices", key, {"revision": self.tariff, "memo": self.dice.randbytes(2_000).hex()})
             self.send("prices", str(self.tariff - 10), None)
+            self.send_document(number)
+
+    def send_document(self, number):
+        folder, text = str(number % FOLDERS), self.dice.randbytes(500).hex()
+        copies = 1_500 if number % 1_000 == 0 else 1
+        self.oracle.expect(("checksums", folder, number, self.checksums[folder]))
+        self.checksums[folder] = zlib.crc32(text.encode() * copies)
+        self.send("documents", folder, {"number": number, "text": text, "copies": copies})
 
     def send_reading(self, number):
         meter, partition = str(number % METERS), number % METERS % PARTITIONS["readings"]
         clock_ms = number * STEP_MS
         time_ms, value = clock_ms + self.dice.randrange(900), self.dice.randrange(1_000_000)
+        if number % 11 == 0:
+            time_ms = clock_ms - clock_ms % 2_000  # often behind the watermark, but its windows are open
         for key, total in self.windows.pop(clock_ms, {}).items():
             self.oracle.expect(("windows", key, clock_ms, total))
         for key, size_ms in ((meter, 2_000), ("district", 4_000)):
@@ -87,8 +100,8 @@ class Feed:
             self.oracle.expect(("evictions", meter, time_ms, self.recent[meter].popleft()))
         reading = {"time_ms": time_ms, "value": value, "memo": self.dice.randbytes(300).hex()}
         self.send("readings", meter, reading, partition)
-        if number % 199 == 198:
-            for reason, bad in (("late", reading | {"time_ms": time_ms - 1_001}), ("undecodable", [number])):
+        if number % 299 == 298 and time_ms >= clock_ms:
+            for reason, bad in (("late", reading | {"time_ms": time_ms - 5_001}), ("undecodable", [number])):
                 self.oracle.expect(("dead", reason, json.dumps(bad)))
                 self.send("readings", meter, bad, partition)
 
