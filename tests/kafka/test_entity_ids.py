@@ -178,7 +178,8 @@ class MoreIds(IdsCase):
         self.wait_pending(30)
         fixed = {**application_of(self.tables), "sources": [self.source(key_format="long")]}
         self.assertIn('set partitioner = "murmur2-int"', self.host.apply(fixed, code=1))
-        self.host.apply({**fixed, "types": {"stop": {**DURABLE, "partitioner": "murmur2-int"}}})
+        fixed["types"] = {"stop": {**DURABLE, "partitioner": "murmur2-int"}}
+        self.host.apply(fixed, "--allow", "stored-data")
         self.run_json("dead-letters", "replay", "--yes")
         self.produce(self.topic, [(struct.pack(">q", n), None) for n in range(30)])
         self.expect({n: [n, 0] for n in range(30)})
