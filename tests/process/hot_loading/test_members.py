@@ -218,7 +218,8 @@ class HostFiles(ClusterCase):
         for host in a, c:
             host.wait_members(dict.fromkeys("abc", "Up"))
 
-        for table, text in ({"durability": "state", "shards": 3}, "set shards = 6"), ({}, "would start empty"):
+        resharded = {"durability": "state", "shards": 3}
+        for table, text in (resharded, "set shards = 6"), ({}, "would start empty"):
             self.assertIn(text, c.apply(self.application("2") | {"types.tally": table}, code=1))
         self.assertIn("needs --allow dead-letters", c.apply(self.application("2 no-add"), code=1))
         plan = c.apply(self.application("2 spare"))
