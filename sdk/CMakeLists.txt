@@ -70,7 +70,7 @@ set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
 configure_package_config_file(cmake/shoal-config.cmake.in ${generated}/shoal-config.cmake
                               INSTALL_DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} NO_SET_AND_CHECK_MACRO)
 write_basic_package_version_file(${generated}/shoal-config-version.cmake
-                                 VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion ARCH_INDEPENDENT)
+                                 VERSION ${PROJECT_VERSION} COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)
 install(FILES ${generated}/shoal-config.cmake
               ${generated}/shoal-config-version.cmake
               cmake/shoal_add_module.cmake cmake/module_exports.map cmake/pack_bundle.cmake
