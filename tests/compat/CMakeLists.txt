@@ -29,6 +29,7 @@ target_link_libraries(compat_formats_next PRIVATE compat_next compat_samples)
 
 set(programs SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_FORMATS=$<TARGET_FILE:compat_formats>
              SHOAL_SDK_FORMATS=$<TARGET_FILE:compat_sdk_formats>
+             SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>
              SHOAL_SHELF_MODULE=$<TARGET_FILE:compat_shelf> SHOAL_METER_MODULE=$<TARGET_FILE:compat_meter>
              SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>
              SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> CC=${CMAKE_C_COMPILER})

@@ -53,6 +53,13 @@ void each_kind(std::string_view name, const std::vector<Variant>& kinds, Functio
   for (const Variant& kind : kinds) sample(fmt::format("{}.{}", name, kind.index()), kind, functions...);
 }
 
+std::string write_record(const journal::RecordBody& body) {
+  using namespace journal;
+  std::string bytes(encoded_bytes(body), '\0');
+  encode({{journal::TypeNumber(4), ShardId(5)}, Epoch(6), Sequence(7), kind_of(body)}, body, bytes.data());
+  return bytes;
+}
+
 void print_records() {
   using namespace journal;
   const Event events[] = {{3, 1, "happened"}};
@@ -87,11 +94,6 @@ void print_records() {
     SHOAL_TRY(record, decoder.decode(bytes));
     return record->body;
   };
-  const auto write = [](const RecordBody& body) {
-    std::string bytes(encoded_bytes(body), '\0');
-    encode({{journal::TypeNumber(4), ShardId(5)}, Epoch(6), Sequence(7), kind_of(body)}, body, bytes.data());
-    return bytes;
-  };
   std::vector<RecordBody> kinds{TurnRecord{"a", 12, 3, events, effects},
                                 States{states, effects},
                                 Snapshot{states[0], "1.2.3"},
@@ -107,8 +109,13 @@ void print_records() {
                                 ChangeTimes{times},
                                 Watermarks{2, 3, 4, 5}};
   if (cluster::active_version() >= 2) kinds.emplace_back(Fragment{40, "piece"});
-  each_kind("record", kinds, read, write);
-  std::string message = std::string(kafka_head_bytes, '\0') + write(CheckpointBegin{});
+  each_kind("record", kinds, read, write_record);
+  if (cluster::active_version() >= 2) {
+    const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
+    effects.sources = newest;
+    sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
+  }
+  std::string message = std::string(kafka_head_bytes, '\0') + write_record(CheckpointBegin{});
   seal_kafka_message({KafkaMessageKind::records,
                       {},
                       {journal::TypeNumber(4), ShardId(5)},
@@ -247,9 +254,10 @@ void print_deployment() {
                           {{"account", "id", "why"}},
                           "old",
                           "new",
-                          {6, 7, 8, 9, 10, "example"},
+                          {6, 7, 8, 9, 10, "example", {12, 13}, {14, 15}, {16, 17}},
                           11,
-                          {{"library", "build"}}};
+                          {{"library", "build"}},
+                          "topic/1"};
   const Differences differences{"a", "b", "c", "d", "e", {{"t", "x"}}, {{"t", "y"}}};
   sample("deployment.report",
          Report{3, true, {old_file}, false, {{new_file, "reason"}}, differences, progress}, decode_report);
@@ -285,7 +293,7 @@ void print_application() {
                       "waits",
                       "file",
                       "text",
-                      {{"account", {"bank", 3, "murmur2", 4}}},
+                      {{"account", {"bank", 3, "murmur2", 4, true, false}}},
                       {"bank"},
                       {"audit"},
                       {"0.1.0", 5, 6}},
@@ -312,6 +320,8 @@ void print_management() {
   sample("overview.history", std::vector<PeriodTotals>{{8, report.totals}}, decode_history, encode_history);
 }
 
+journal::Behind behind() { return journal::Behind{cluster::active_version() >= 2 ? 7U : 0U}; }
+
 void print_lanes() {
   using namespace lanes;
   Hosts hosts(1);
@@ -319,8 +329,13 @@ void print_lanes() {
   writer.begin(0);
   EnvelopeBuffer envelopes;
   const TellMark mark{.number = 3};
-  writer.add(envelopes.add(
-      {.hops = 4, .id = "to", .request_id = "key", .tell = &mark, .sender_id = "from", .event_time_ms = 5}));
+  writer.add(envelopes.add({.hops = 4,
+                            .id = "to",
+                            .request_id = "key",
+                            .tell = &mark,
+                            .sender_id = "from",
+                            .event_time_ms = 5,
+                            .behind = behind()}));
   writer.add(envelopes.add({.kind = EnvelopeKind::ask,
                             .only_if_active = true,
                             .receipt = Receipt::processed,
@@ -333,7 +348,7 @@ void print_lanes() {
                             .deadline_ns = 250'000'000,
                             .codec = SHOAL_CODEC_JSON}));
   writer.add(3, Credit{4, 5});
-  writer.add(WatermarkReport{lanes::TypeNumber{8}, ShardId{9}, {1, 4, 3, 2}, false, true});
+  writer.add(WatermarkReport{lanes::TypeNumber{8}, ShardId{9}, {1, 4, 3, 2}, false, true, 5});
   print("section", writer.bytes());
   writer.begin(0);
   using enum EnvelopeKind;
@@ -399,7 +414,8 @@ void print_bodies() {
                           .traceparent = "trace",
                           .request_id = "key",
                           .codec = SHOAL_CODEC_JSON,
-                          .event_time_ms = 6});
+                          .event_time_ms = 6,
+                          .behind = behind()});
   print("ask", ask);
 }
 

@@ -11,9 +11,10 @@ import sys
 import tarfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "process" / "cluster"))
+sys.path[:0] = [str(ROOT / "tests" / "process" / "cluster"), str(ROOT / "tests" / "python")]
 
 from cluster_hosts import shoal_host  # noqa: E402
+import environment  # noqa: E402
 import topics  # noqa: E402
 from broker import Broker  # noqa: E402
 
@@ -31,6 +32,8 @@ APPLICATION = {
     "types.plain": {"durability": "state", "shards": 1},
     "types.shelf": {"durability": "state", "shards": 1},
 }
+PYTHON = {"modules": [{"path": "drawer.shoal"}], "types.drawer": {"durability": "state", "shards": 1}}
+PYTHON_ARCHIVE = f"python-{os.uname().machine}"  # a packed module has native code
 SOURCE = {"name": "readings", "topics": ["readings"], "type": "meter", "message": "reading"}
 TIME = {"time": "timestamp", "lateness": "0s", "idle_after": "never"}
 PIPELINE = {
@@ -152,6 +155,12 @@ def create_readings(broker):
     produce_readings(broker, READINGS)
 
 
+def pack(release, name, host, members):
+    with tarfile.open(release / f"{name}.tar.xz", "w:xz", preset=1) as archive:
+        for member in members:
+            archive.add(host.folder / member, member, filter=lambda one: None if ".so" in one.name else one)
+
+
 def unpack(release, name, host):
     with tarfile.open(release / f"{name}.tar.xz") as archive:
         archive.extractall(host.folder)
@@ -193,8 +202,13 @@ def write(release):
         host.fill()
         host.journal("export", "--to", host.folder / "export")
         for name in ("journal", "data", "export"):
-            with tarfile.open(release / f"{name}.tar.xz", "w:xz", preset=1) as archive:
-                archive.add(host.folder / name, name, filter=lambda one: None if ".so" in one.name else one)
+            pack(release, name, host, [name])
+    environment.activate()
+    with SampleHost(release, PYTHON) as host:
+        environment.pack(FOLDER.with_name("drawer.py"), host.folder)
+        host.start_ready().send("drawer", "fill")
+        assert host.stop() == 0
+        pack(release, PYTHON_ARCHIVE, host, ["drawer.shoal", "journal"])
     with Broker() as broker, SampleHost(release, PIPELINE, broker) as host:
         create_readings(broker)
         host.fill()

@@ -92,6 +92,17 @@ class Releases(unittest.TestCase):
             with SampleHost(release, samples.APPLICATION) as host:
                 host.fill()
 
+    def test_a_packed_python_module_continues_with_its_journal(self):
+        archives = list(samples.FOLDER.glob(f"*/{samples.PYTHON_ARCHIVE}.tar.xz"))
+        if not archives:
+            self.skipTest("no release was made on this architecture")
+        samples.environment.activate()
+        for archive in archives:
+            with SampleHost(archive.parent) as host:
+                samples.unpack(archive.parent, samples.PYTHON_ARCHIVE, host)
+                host.start_ready().send("drawer", "open")
+                host.wait_notes("drawer", ["queued", "mapped", "reminded"])
+
 
 if __name__ == "__main__":
     unittest.main()
