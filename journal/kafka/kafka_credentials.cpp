@@ -12,6 +12,9 @@
 #include "journal/kafka/kafka_config.hpp"
 #include "shoal/base/assert.hpp"
 
+// A librdkafka that lacks this function must still load, so that make_kafka_conf can say what to install.
+#pragma weak rd_kafka_DescribeCluster
+
 namespace shoal::journal {
 namespace {
 
