@@ -1,5 +1,6 @@
 #include "journal/kafka/kafka_credentials.hpp"
 
+#include <dlfcn.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -11,9 +12,6 @@
 
 #include "journal/kafka/kafka_config.hpp"
 #include "shoal/base/assert.hpp"
-
-// A librdkafka that lacks this function must still load, so that make_kafka_conf can say what to install.
-#pragma weak rd_kafka_DescribeCluster
 
 namespace shoal::journal {
 namespace {
@@ -177,7 +175,12 @@ void KafkaCredentials::update(rd_kafka_t* client, const KafkaLogin& former) {
     rd_kafka_AdminOptions_t* options = rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_DESCRIBECLUSTER);
     rd_kafka_AdminOptions_set_request_timeout(options, 1, nullptr, 0);
     rd_kafka_AdminOptions_set_opaque(options, this);
-    rd_kafka_DescribeCluster(client, options, KafkaQueueHandle(rd_kafka_queue_get_background(client)).get());
+    // A librdkafka that lacks this function must still load, so that make_kafka_conf can say what to install.
+    // A weak reference does not suffice, because mold makes it a strong one.
+    const auto describe_cluster = reinterpret_cast<decltype(&rd_kafka_DescribeCluster)>(
+        ::dlsym(RTLD_DEFAULT, "rd_kafka_DescribeCluster"));
+    SHOAL_ASSERT(describe_cluster != nullptr);
+    describe_cluster(client, options, KafkaQueueHandle(rd_kafka_queue_get_background(client)).get());
     rd_kafka_AdminOptions_destroy(options);
   }
   if (current.password.empty()) return;
