@@ -85,7 +85,10 @@ class Pipelines(HostCase):
             waiting = sum(lane["tells"] + lane["asks"] for lane in status["lanes"])
             return self.source(host, name)["lag"] == 0 and waiting == 0
 
-        host.wait(is_drained, f"all {name} have passed both stages")
+        def progress():
+            return self.source(host, name)["done_total"]
+
+        host.wait(is_drained, f"all {name} have passed both stages", progress=progress)
 
     def wait_records(self, host, topic, count):
         host.wait(lambda: sum(topics.watermarks(self.bootstrap, topic).values()) >= count, f"{topic} fills")
