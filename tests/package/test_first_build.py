@@ -1,4 +1,4 @@
-"""Goal: `./dev demo`, and the manual's build with plain CMake, work on a Debian 12 that has nothing else.
+"""Goal: the README's two commands, and the manual's build with plain CMake, work on a bare Debian 12.
 
 Method: they run in a chroot, on a copy of the sources, and print how long they took.
 """
@@ -18,6 +18,8 @@ from bare_debian import ROOT, USER  # noqa: E402
 from pages import section  # noqa: E402
 
 CHECKED = "26,849 flights, none lost, none twice"
+LOCAL_AUTHORITIES = "usr/local/share/ca-certificates"
+TRUST = "export {NODE_EXTRA_CA_CERTS,PIP_CERT}=/etc/ssl/certs/ca-certificates.crt"
 
 
 class FirstBuild(unittest.TestCase):
@@ -32,11 +34,12 @@ class FirstBuild(unittest.TestCase):
 
     def test_demo(self):
         # This machine's network may need certificate authorities of its own.
-        shutil.copy("/etc/ssl/certs/ca-certificates.crt", self.system.home)
-        output = self.system.run("time NODE_EXTRA_CA_CERTS=$HOME/ca-certificates.crt shoal/dev demo")
+        shutil.copytree(f"/{LOCAL_AUTHORITIES}", self.system.root / LOCAL_AUTHORITIES, dirs_exist_ok=True)
+        output = self.system.run(f"{TRUST} && time shoal/dev demo")
         print(output)
         self.assertRegex(output, r"the first build takes about \d+ minutes")
         self.assertIn(CHECKED, output)
+        print(self.system.run(f"{TRUST} && time CI=true shoal/dev test"))
         self.build_first_module("shoal/build/bin")
 
     def test_plain_cmake(self):
