@@ -1,4 +1,4 @@
-# What every change must pass: ./dev test, ./dev test --gate and ./dev lint.
+# What every change must pass: ./dev test, ./dev test --gate and ./dev lint, and ASan on a second machine.
 name: gate
 on:
   pull_request:
@@ -16,3 +16,9 @@ jobs:
     with:
       command: .ci/run
       cache: gate
+
+  asan:
+    uses: ./.github/workflows/run.yaml
+    with:
+      command: ./dev test --suite asan
+      cache: asan

@@ -19,8 +19,8 @@ from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOL = "clang-tidy-15"
-# The compiler reports no warnings in precompiled headers, so they are checked here.
-WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wno-sign-conversion")
+# Warnings do not stop a user's build, and the compiler reports none in precompiled headers.
+WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Wconversion", "-Wno-sign-conversion")
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {

@@ -38,7 +38,7 @@ def parse():
     parser = argparse.ArgumentParser("./dev test", description=__doc__, allow_abbrev=False)
     add = parser.add_argument
     add("pattern", nargs="?", type=regular_expression, help="matches a test's name, its file, or Suite.Case")
-    add("--gate", action="store_true", help="runs what every change must pass, optimized and under ASan")
+    add("--gate", action="store_true", help="runs what every change must pass, mostly optimized")
     add("--full", action="store_true", help="runs the gate, slower tests, TSan, fuzzers, g++, Kafka 3.9")
     add("--long", action="store_true", help="runs about ten times the seeds and rounds")
     add("--suite", action="append", choices=suites.SUITES, help="runs this suite instead of a tier")
@@ -76,8 +76,8 @@ class Run:
         if arguments.pattern:
             self.tests, self.environment["GTEST_FILTER"] = selection.matching(self.tests, arguments.pattern)
         self.targets = selection.targets_of(self.tree, self.tests) if self.tests else []
-        # In these trees, a warning anywhere in the product is an error.
-        if not arguments.pattern and suite.tree in ("asan", "gcc"):
+        # g++ must compile the whole product without a warning. The linter reports clang's warnings.
+        if not arguments.pattern and suite.tree == "gcc":
             self.targets += selection.PRODUCT
 
     def build(self, launcher=(), **options):

@@ -3,6 +3,8 @@
 import dataclasses
 
 UNIT = frozenset({"unit", "kafka-mock"})
+# The unit tests of cluster/ and journal/. A sanitized build of host/ takes too long for the gate.
+CORE = frozenset({"core"})
 # An excerpt is a single case of another test. Only the quick tier needs it.
 EXCERPT = frozenset({"excerpt"})
 # Tests try only a sample of their similar cases: see tests/sampling.hpp.
@@ -44,7 +46,7 @@ def without(name, *labels):
 
 
 QUICK = [SUITES["quick"]]
-GATE = [without("release", *UNIT, "full"), without("asan", "sim", "full")]
+GATE = [without("release", *UNIT, "full"), dataclasses.replace(without("asan", "full"), labels=CORE)]
 FULL = [without("release", *UNIT), SUITES["asan"], without("kafka3", "full")]
 FULL += [SUITES[name] for name in ("gcc", "tsan", "fuzz")]
 LONG = [SUITES["release"]]

@@ -49,7 +49,8 @@ class Runner(unittest.TestCase):
 
     def test_the_gate_builds_each_test_once(self):
         for tree in ("release", "asan"):
-            self.add("unit", "unit", tree=tree)
+            self.add("unit", "unit;core", tree=tree)
+            self.add("host", "unit", tree=tree)
             self.add("sim", "sim", tree=tree)
         self.add("slow", "kafka;full", "false")
         self.add("case", "quick;excerpt", "false")
@@ -87,7 +88,7 @@ class Runner(unittest.TestCase):
     def test_a_failed_run_ends_with_last_lines_and_commands_that_work(self):
         self.add("fine", "process")
         self.add("bad", "process", "seq 100; exit 1")
-        self.add("broken", "unit", tree="asan", how="false")
+        self.add("broken", "unit;core", tree="asan", how="false")
         *lines, _, bad, broken = self.run_tests(1, "--gate")
         last_lines = ["bad:", *(f"  {number}" for number in range(101 - last_run.LINES, 101))]
         self.assertEqual(last_lines, lines[-len(last_lines) :])
@@ -99,6 +100,11 @@ class Runner(unittest.TestCase):
         for source, status in ((SAMPLE_SOURCE, 77), ("failing_test.cpp", 1), ("unknown_test.cpp", 1)):
             done = subprocess.run([SAMPLE], env={"SHOAL_TEST_SOURCE": source}, capture_output=True)
             self.assertEqual(status, done.returncode, done.stdout)
+
+    def test_the_gate_sanitizes_the_cluster_and_the_journal(self):
+        (sanitized,) = (suite for suite in suites.GATE if suite.tree == "asan")
+        tests = filter(sanitized.has, selection.tests_of(pathlib.Path(SAMPLE).parent))
+        self.assertEqual({"cluster", "journal"}, {test.source.split("/")[2] for test in tests})
 
     def test_the_full_tier_has_every_test_of_this_tree_without_a_sanitizer(self):
         tests = selection.tests_of(pathlib.Path(SAMPLE).parent)

@@ -1,3 +1,5 @@
+set_directory_properties(PROPERTIES LABELS core)
+
 shoal_test(unit_cluster LABEL unit
            SOURCES membership/downing_strategy_test.cpp membership/failure_detector_test.cpp
                    membership/joiner_test.cpp member_test.cpp
@@ -8,8 +10,7 @@ shoal_test(unit_cluster LABEL unit
 
 shoal_test(unit_sharding LABEL unit
            SOURCES sharding/allocation/least_shards_test.cpp sharding/arbitration/election_test.cpp
-          sharding/arbitration/standalone_claim_test.cpp
-         
+                   sharding/arbitration/standalone_claim_test.cpp
                    sharding/coordinator/history_test.cpp sharding/coordinator/planner_test.cpp
                    sharding/coordinator/admin_requests_test.cpp sharding/protocol/home_table_test.cpp
                    sharding/protocol/region_test.cpp sharding/protocol/member_list_test.cpp

@@ -1,3 +1,4 @@
+set_directory_properties(PROPERTIES LABELS core)
 find_package(rapidcheck REQUIRED)
 
 shoal_test(unit_journal LABEL unit TIMEOUT 300
