@@ -2,13 +2,15 @@
 
 Tests are left out: they prove themselves by running, and reading their headers takes as long as all the
 rest. The sources of a group are looked at as one file, so that the libraries' headers are gone through once.
-A group is looked at again only when a source of it, one of the project's headers or the checks have changed.
+A clean group is checked again only when its sources or flags, a header of the project, the checks or
+clang-tidy have changed. Checkouts share these results, as they share their objects through ccache.
 """
 
 import argparse
 import concurrent.futures
 import hashlib
 import json
+import os
 import pathlib
 import shlex
 import subprocess
@@ -19,12 +21,14 @@ from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOL = "clang-tidy-15"
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "shoal-lint")
 # Warnings do not stop a user's build, and the compiler reports none in precompiled headers.
 WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Wconversion", "-Wno-sign-conversion")
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {
     "core": ("cluster/", "journal/", "host/kafka/", "host/engine/", "host/modules/"),
+    "front": ("host/api/", "host/command/", "host/http/"),
     "host": ("host/",),
 }
 
@@ -57,6 +61,7 @@ def is_own(path):
 def shared_digest():
     """Of everything that can change what clang-tidy says of any source."""
     digest = hashlib.sha256((ROOT / ".clang-tidy").read_bytes())
+    digest.update(subprocess.check_output([TOOL, "--version"]))
     for path, text in sorted(Tree.read(ROOT).ending(".hpp", ".h").items()):
         if path.startswith(FOLDERS):
             digest.update(path.encode() + text.encode())
@@ -65,10 +70,11 @@ def shared_digest():
 
 def look_at(path, sources, flags, shared):
     """(path, seconds, findings); no findings is an empty text."""
-    digest = hashlib.sha256(shared.encode() + str(path).encode())
+    inputs = " ".join([shared, *WARNINGS, *flags, *map(str, sources)])
+    digest = hashlib.sha256(inputs.replace(str(ROOT), "").encode())
     for source in sources:
-        digest.update(str(source).encode() + source.read_bytes())
-    stamp = path.parent / digest.hexdigest()
+        digest.update(source.read_bytes())
+    stamp = CACHE / digest.hexdigest()
     if stamp.exists():
         return path, 0.0, ""
     start = time.monotonic()
@@ -91,6 +97,7 @@ def main():
     build = arguments.build.resolve()
     folder = build / "tidy"
     folder.mkdir(exist_ok=True)
+    CACHE.mkdir(parents=True, exist_ok=True)
     wanted = groups(build, arguments.only)
     shared = shared_digest()
     failed = 0
