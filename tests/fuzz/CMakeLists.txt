@@ -88,7 +88,7 @@ target_sources(fuzz_section PRIVATE ${section_sources})  # the lanes' library ne
 target_compile_definitions(fuzz_section PRIVATE XXH_INLINE_ALL)
 shoal_fuzz_target(blockage shoal_envelopes)
 target_sources(fuzz_blockage PRIVATE ${PROJECT_SOURCE_DIR}/host/engine/counters/blockage.cpp)
-shoal_fuzz_target(crashes shoal_envelopes)
+shoal_fuzz_target(crashes shoal_codec shoal_envelopes)
 set(crash_sources messages/entity_ref.cpp turns/crash.cpp turns/crash_list.cpp turns/turn_trace.cpp)
 list(TRANSFORM crash_sources PREPEND ${PROJECT_SOURCE_DIR}/host/engine/)
 target_sources(fuzz_crashes PRIVATE ${crash_sources})

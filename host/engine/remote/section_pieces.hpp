@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "host/engine/messages/envelope.hpp"
 #include "host/engine/remote/homes.hpp"
 #include "shoal/base/result.hpp"
 
