@@ -137,7 +137,6 @@ class Crashes(CrashCase):
         self.restart_after_crash(host)  # the tell has waited
         self.suspend(host, IDS[5:9])
         self.load(host, "2")
-        host.wait(lambda: host.ask("tally", "a", "look")[0] == 200, "the type runs")
         self.assert_all(host, 1, "2")
 
 

@@ -157,7 +157,11 @@ ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns,
   for (; steps_left > 0; --steps_left) {
     if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_capacity() || outflow_.backlog().is_full()))
       return Outcome::waits;
-    if (const Outcome outcome = shard.rollout().step(ctx_.turn); outcome != Outcome::worked) return outcome;
+    const CrashGuard::Progress before = shard.rollout().reached();
+    const Outcome outcome = shard.rollout().step(ctx_.turn);
+    // The old generation's crashes must stop holding the shard before the switch is reported as finished.
+    if (shard.rollout().reached() != before) shard.follow_crashes();
+    if (outcome != Outcome::worked) return outcome;
     if (ctx_.steady_ns() >= until_ns) steps_left = 1;
   }
   return Outcome::worked;
