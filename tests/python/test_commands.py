@@ -94,11 +94,13 @@ class Commands(unittest.TestCase):
         factor.write_text("10", encoding="utf-8")
         with open(self.project / "pyproject.toml", "a", encoding="utf-8") as file:
             file.write('[tool.shoal]\ninclude = ["n.txt"]\n')
+        self.loop.environment["PYTHONUNBUFFERED"] = "1"
         self.loop.start()
         self.expect(LOADED)
         self.loop.add(2)
         reading = 'import pathlib, shoal\nFACTOR = int(pathlib.Path(__file__).with_name("n.txt").read_text())'
-        self.loop.edit(("import shoal", reading), ("add.amount", "FACTOR * add.amount; print('by', FACTOR)"))
+        interrupted_line = "import os; print('by', end=' '); os.write(2, b'other output'); print(FACTOR)"
+        self.loop.edit(("import shoal", reading), ("add.amount", f"FACTOR * add.amount; {interrupted_line}"))
         self.expect(LOADED)
         self.loop.add(1)
         factor.write_text("100", encoding="utf-8")

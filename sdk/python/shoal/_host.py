@@ -136,8 +136,10 @@ def _run_watchdog() -> None:
 
 # A lane releases the GIL after each turn. With the default of 5 ms, any busy thread would starve it.
 sys.setswitchinterval(50e-6)
-# The interpreter is never finalized, so nothing else would flush `print`.
-if isinstance(sys.stdout, io.TextIOWrapper):
-    sys.stdout.reconfigure(line_buffering=True)
+# The interpreter is never finalized, so nothing else would flush `print`. Whole lines are written even with
+# PYTHONUNBUFFERED, since their fragments would interleave with the host's log.
+for stream in (sys.stdout, sys.stderr):
+    if isinstance(stream, io.TextIOWrapper):
+        stream.reconfigure(line_buffering=True, write_through=False)
 logging.basicConfig(level=logging.INFO, format="%(message)s", handlers=[_HostLog()])
 threading.Thread(target=_run_watchdog, name="shoal-watchdog", daemon=True).start()
