@@ -108,6 +108,9 @@ class GroupOffsets(HostCase):
         self.change_rights("--add", *own, "--group", "uncommitted")
         self.change_rights("--add", *own, "--operation", "Write", "--topic", "unread")
         topics.wait_applied(self.bootstrap)
+        # A fetch that is already waiting at the broker is authorized, and would return the new records.
+        for partition in ("unread/0", "unread/1"):
+            reading.says(partition, "TOPIC_AUTHORIZATION_FAILED")
         self.produce("uncommitted", records(10))
         self.produce("unread", records(10))
         self.wait_unhealthy(committing, "offsets of 2 partitions", "GROUP_AUTHORIZATION_FAILED")
