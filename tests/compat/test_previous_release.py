@@ -64,7 +64,8 @@ class FromPreviousRelease(UpgradeCase):
             rounds = 0
             while not ended.wait(0.1):
                 for key in FED:
-                    self.producer.produce("adds", '{"by": 1, "then": "alert"}', key)
+                    # An account that stops at the sum 777 emits another alert, so the sums are even.
+                    self.producer.produce("adds", '{"by": 2, "then": "alert"}', key)
                 self.assertEqual(0, self.producer.flush(120))
                 rounds += 1
             return rounds
@@ -73,7 +74,7 @@ class FromPreviousRelease(UpgradeCase):
             found = collections.defaultdict(list)
             for record in topics.read(self.bootstrap, "alerts", isolation="read_committed"):
                 found[record.key.decode()].append(json.loads(record.value)["changes"])
-            return found
+            return {key: found[key] for key in FED}
 
         with concurrent.futures.ThreadPoolExecutor() as pool:
             feeder = pool.submit(feed)
