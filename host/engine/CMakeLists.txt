@@ -16,50 +16,50 @@ shoal_library(shoal_engine PRECOMPILED lanes
     counters/save_meter.cpp
     counters/shard_work.cpp
     counters/watermark_board.cpp
-    entities/blocking_pool.cpp
-    entities/blocking_port.cpp
-    entities/blocking_turn.cpp
-    entities/captured_calls.cpp
-    entities/circuit_breaker.cpp
-    entities/crash_guard.cpp
-    entities/edit_draft.cpp
-    entities/entity_activity.cpp
-    entities/entity_checkpoint.cpp
-    entities/entity_edits.cpp
-    entities/entity_audit.cpp
+    entities/blocking/blocking_pool.cpp
+    entities/blocking/blocking_port.cpp
+    entities/blocking/blocking_turn.cpp
+    entities/blocking/pool_turns.cpp
+    entities/durability/entity_checkpoint.cpp
+    entities/durability/entity_reloads.cpp
+    entities/durability/entity_snapshots.cpp
+    entities/durability/expiry.cpp
+    entities/durability/feed_loader.cpp
+    entities/durability/recovery.cpp
+    entities/edits/edit_draft.cpp
+    entities/edits/entity_edits.cpp
     entities/entity_life.cpp
-    entities/entity_reloads.cpp
-    entities/entity_snapshots.cpp
-    entities/entity_switch.cpp
     entities/entity_table.cpp
-    entities/entity_timers.cpp
-    entities/expiry.cpp
-    entities/failure_budget.cpp
-    entities/feed_loader.cpp
-    entities/generations.cpp
-    entities/inactive_states.cpp
-    entities/input_skips.cpp
+    entities/failures/circuit_breaker.cpp
+    entities/failures/crash_guard.cpp
+    entities/failures/failure_budget.cpp
+    entities/failures/input_skips.cpp
+    entities/failures/turn_retries.cpp
+    entities/failures/unrecovered_entities.cpp
+    entities/memory/entity_activity.cpp
+    entities/memory/inactive_states.cpp
+    entities/memory/passivation.cpp
+    entities/memory/shedding.cpp
+    entities/memory/stored_states.cpp
+    entities/monitoring/captured_calls.cpp
+    entities/monitoring/entity_audit.cpp
+    entities/monitoring/turn_telemetry.cpp
     entities/ordered_asks.cpp
-    entities/own_turns.cpp
-    entities/passivation.cpp
-    entities/pool_turns.cpp
-    entities/recovery.cpp
+    entities/replacement/entity_switch.cpp
+    entities/replacement/generations.cpp
+    entities/replacement/shard_rollout.cpp
+    entities/replacement/state_transfer.cpp
+    entities/replacement/turn_reruns.cpp
     entities/shard.cpp
     entities/shard_context.cpp
     entities/shard_entities.cpp
-    entities/shard_rollout.cpp
     entities/shard_stop.cpp
-    entities/shedding.cpp
-    entities/state_transfer.cpp
-    entities/stored_states.cpp
-    entities/timer_queue.cpp
-    entities/turn_reruns.cpp
-    entities/turn_retries.cpp
-    entities/turn_telemetry.cpp
-    entities/unrecovered_entities.cpp
+    entities/timers/entity_timers.cpp
+    entities/timers/own_turns.cpp
+    entities/timers/timer_queue.cpp
+    entities/timers/wakeups.cpp
+    entities/timers/worker.cpp
     entities/waiting_turns.cpp
-    entities/wakeups.cpp
-    entities/worker.cpp
     eviction/eviction.cpp
     eviction/frequency_sketch.cpp
     eviction/lru_eviction.cpp

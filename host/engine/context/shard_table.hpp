@@ -14,8 +14,8 @@
 
 #include "host/engine/context/type_rollout.hpp"
 #include "host/engine/counters/read_ahead_status.hpp"
+#include "host/engine/entities/memory/shedding.hpp"
 #include "host/engine/entities/shard.hpp"
-#include "host/engine/entities/shedding.hpp"
 #include "host/engine/messages/envelope.hpp"
 #include "host/modules/number_map.hpp"
 #include "journal/ids.hpp"

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "host/engine/entities/timer_queue.hpp"
+#include "host/engine/entities/timers/timer_queue.hpp"
 #include "host/engine/turns/owned_input.hpp"
 #include "journal/lane_store.hpp"
 #include "shoal/base/result.hpp"

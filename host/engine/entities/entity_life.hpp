@@ -13,19 +13,19 @@
 #include <optional>
 #include <string_view>
 
-#include "host/engine/entities/captured_calls.hpp"
-#include "host/engine/entities/entity_activity.hpp"
-#include "host/engine/entities/entity_audit.hpp"
-#include "host/engine/entities/entity_reloads.hpp"
-#include "host/engine/entities/entity_snapshots.hpp"
-#include "host/engine/entities/entity_timers.hpp"
+#include "host/engine/entities/durability/entity_reloads.hpp"
+#include "host/engine/entities/durability/entity_snapshots.hpp"
+#include "host/engine/entities/failures/turn_retries.hpp"
+#include "host/engine/entities/failures/unrecovered_entities.hpp"
 #include "host/engine/entities/leave_rule.hpp"
+#include "host/engine/entities/memory/entity_activity.hpp"
+#include "host/engine/entities/monitoring/captured_calls.hpp"
+#include "host/engine/entities/monitoring/entity_audit.hpp"
+#include "host/engine/entities/monitoring/turn_telemetry.hpp"
+#include "host/engine/entities/replacement/turn_reruns.hpp"
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
-#include "host/engine/entities/turn_reruns.hpp"
-#include "host/engine/entities/turn_retries.hpp"
-#include "host/engine/entities/turn_telemetry.hpp"
-#include "host/engine/entities/unrecovered_entities.hpp"
+#include "host/engine/entities/timers/entity_timers.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/turn_result.hpp"
@@ -113,7 +113,7 @@ class EntityLife {
   // `turn`.
   void edited(Turn& turn, Entity& entity);
 
-  // --- Retries (see retries.md)
+  // --- Retries (see failures/retries.md)
   const TurnRetries& retries() const { return retries_; }
   // Discards a turn that has returned RETRY, and schedules its repetition. `is_new` is as for `received`.
   // An outside call that the host has delayed is refused instead.

@@ -18,20 +18,20 @@
 #include <vector>
 
 #include "host/engine/counters/shard_work.hpp"
-#include "host/engine/entities/entity_checkpoint.hpp"
-#include "host/engine/entities/entity_edits.hpp"
+#include "host/engine/entities/blocking/pool_turns.hpp"
+#include "host/engine/entities/durability/entity_checkpoint.hpp"
+#include "host/engine/entities/durability/expiry.hpp"
+#include "host/engine/entities/durability/feed_loader.hpp"
+#include "host/engine/entities/durability/recovery.hpp"
+#include "host/engine/entities/edits/entity_edits.hpp"
 #include "host/engine/entities/entity_life.hpp"
-#include "host/engine/entities/expiry.hpp"
-#include "host/engine/entities/feed_loader.hpp"
-#include "host/engine/entities/input_skips.hpp"
-#include "host/engine/entities/own_turns.hpp"
-#include "host/engine/entities/passivation.hpp"
-#include "host/engine/entities/pool_turns.hpp"
-#include "host/engine/entities/recovery.hpp"
+#include "host/engine/entities/failures/input_skips.hpp"
+#include "host/engine/entities/memory/passivation.hpp"
+#include "host/engine/entities/replacement/shard_rollout.hpp"
 #include "host/engine/entities/shard_context.hpp"
-#include "host/engine/entities/shard_rollout.hpp"
 #include "host/engine/entities/shard_stop.hpp"
-#include "host/engine/entities/wakeups.hpp"
+#include "host/engine/entities/timers/own_turns.hpp"
+#include "host/engine/entities/timers/wakeups.hpp"
 #include "host/engine/replicas/change_watch.hpp"
 #include "host/engine/turns/turn_result.hpp"
 
@@ -194,7 +194,7 @@ class Shard {
   // request, its sender may then retry it.
   void refused(const Input& input) const { requests().forget(*input.message()); }
 
-  // --- Retries (see retries.md)
+  // --- Retries (see failures/retries.md)
   const RetryingEntities& retrying() const { return context_.retrying(); }
   InputSkips input_skips() const { return {context_, entities_, waiting_, life_.retries()}; }
   // See CrashGuard::park. The entity's queued input is rejected at once.

@@ -14,13 +14,13 @@
 #include <string_view>
 
 #include "host/engine/entities/attachment.hpp"
-#include "host/engine/entities/blocking_port.hpp"
-#include "host/engine/entities/crash_guard.hpp"
+#include "host/engine/entities/blocking/blocking_port.hpp"
 #include "host/engine/entities/entity_table.hpp"
+#include "host/engine/entities/failures/crash_guard.hpp"
 #include "host/engine/entities/ordered_asks.hpp"
 #include "host/engine/entities/shard_shared_state.hpp"
+#include "host/engine/entities/timers/worker.hpp"
 #include "host/engine/entities/type_policy.hpp"
-#include "host/engine/entities/worker.hpp"
 #include "host/engine/shard_log/shard_journal.hpp"
 #include "host/engine/turns/catalogue.hpp"
 #include "host/engine/turns/turn.hpp"

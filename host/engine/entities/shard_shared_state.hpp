@@ -11,7 +11,7 @@
 #include "host/engine/counters/log_bound.hpp"
 #include "host/engine/counters/turn_watch.hpp"
 #include "host/engine/entities/shard_lists.hpp"
-#include "host/engine/entities/timer_queue.hpp"
+#include "host/engine/entities/timers/timer_queue.hpp"
 #include "host/engine/messages/outputs.hpp"
 #include "host/engine/replicas/replica_board.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"

@@ -1,13 +1,13 @@
 #pragma once
 // BlockingRun submits the turns of blocking entity types to their thread pools, and collects the results (see
-// entities/blocking.md). A turn is one run of an entity's code, such as the handling of one message.
+// entities/blocking/README.md). A turn is one run of an entity's code, such as the handling of one message.
 //
 // One lane (worker thread) owns and uses the object. The pools must be joined before the object is destroyed.
 
 #include <memory>
 #include <vector>
 
-#include "host/engine/entities/returned_turns.hpp"
+#include "host/engine/entities/blocking/returned_turns.hpp"
 #include "host/engine/inputs/settler.hpp"
 
 namespace shoal::lanes {

@@ -1,6 +1,6 @@
 #pragma once
 // These functions drive the circuit breakers of a lane's (worker thread's) shards. See
-// entities/circuit_breaker.hpp. [lane]
+// entities/failures/circuit_breaker.hpp. [lane]
 
 #include <string_view>
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "host/api/trace_context.hpp"
-#include "host/engine/entities/timer_queue.hpp"
+#include "host/engine/entities/timers/timer_queue.hpp"
 #include "host/engine/messages/envelope.hpp"
 #include "host/engine/messages/message_batch.hpp"
 #include "host/engine/messages/outgoing_messages.hpp"

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "host/api/percent.hpp"
-#include "host/engine/entities/crash_guard.hpp"
+#include "host/engine/entities/failures/crash_guard.hpp"
 #include "host/http/member_wire.hpp"
 #include "host/process/clock.hpp"
 #include "host/services/host_parts.hpp"

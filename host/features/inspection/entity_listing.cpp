@@ -9,7 +9,7 @@
 #include "host/api/json_codec.hpp"
 #include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
-#include "host/engine/entities/etag.hpp"
+#include "host/engine/entities/edits/etag.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/inspection/entity_queries.hpp"
 #include "host/features/inspection/lane/entity_scan.hpp"

@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "host/api/status.hpp"
-#include "host/engine/entities/shedding.hpp"
+#include "host/engine/entities/memory/shedding.hpp"
 #include "host/features/memory/memory_pressure.hpp"
 
 namespace shoal::control {

@@ -7,7 +7,7 @@
 #include "host/api/body_codec.hpp"
 #include "host/api/json_codec.hpp"
 #include "host/api/json_text.hpp"
-#include "host/engine/entities/blocking_turn.hpp"
+#include "host/engine/entities/blocking/blocking_turn.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/last_turn.hpp"
 #include "host/engine/turns/stored_record.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "host/engine/counters/dead_letter.hpp"
-#include "host/engine/entities/state_transfer.hpp"
+#include "host/engine/entities/replacement/state_transfer.hpp"
 #include "host/features/rehearsal/observation.hpp"
 #include "host/features/rehearsal/sample.hpp"
 #include "host/modules/registry.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "host/api/entities.hpp"
-#include "host/engine/entities/etag.hpp"
+#include "host/engine/entities/edits/etag.hpp"
 #include "host/engine/inputs/inspection.hpp"
 #include "shoal/base/bytes.hpp"
 

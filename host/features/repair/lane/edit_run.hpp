@@ -1,5 +1,5 @@
 #pragma once
-// These functions run an operator's edits and erasures in a shard (see ../entities/edits.md). [lane]
+// These functions run an operator's edits and erasures in a shard (see ../entities/edits/README.md). [lane]
 
 #include <functional>
 #include <string_view>

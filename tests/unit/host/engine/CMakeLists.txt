@@ -33,37 +33,37 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     shard_log/shard_tells_test.cpp
     shard_log/staged_rows_test.cpp
     shard_log/state_recorder_test.cpp
-    entities/entity_activity_test.cpp
-    entities/entity_checkpoint_test.cpp
+    entities/blocking/pool_turns_test.cpp
+    entities/durability/entity_checkpoint_test.cpp
+    entities/durability/entity_reloads_test.cpp
+    entities/durability/entity_snapshots_test.cpp
+    entities/durability/recovery_test.cpp
     entities/entity_life_test.cpp
-    entities/entity_reloads_test.cpp
-    entities/entity_snapshots_test.cpp
     entities/entity_table_test.cpp
-    entities/entity_timers_test.cpp
-    entities/inactive_states_test.cpp
+    entities/failures/turn_retries_test.cpp
+    entities/failures/unrecovered_entities_test.cpp
+    entities/memory/entity_activity_test.cpp
+    entities/memory/inactive_states_test.cpp
+    entities/memory/passivation_test.cpp
     entities/ordered_asks_test.cpp
-    entities/own_turns_test.cpp
-    entities/passivation_test.cpp
-    entities/pool_turns_test.cpp
-    entities/recovery_test.cpp
     entities/shard_context_test.cpp
     entities/shard_entities_test.cpp
     entities/shard_fakes.cpp
     entities/shard_stop_test.cpp
     entities/shard_test.cpp
-    entities/turn_retries_test.cpp
-    entities/unrecovered_entities_test.cpp
+    entities/timers/entity_timers_test.cpp
+    entities/timers/own_turns_test.cpp
+    entities/timers/wakeups_test.cpp
+    entities/timers/worker_test.cpp
     entities/waiting_turns_test.cpp
-    entities/wakeups_test.cpp
-    entities/worker_test.cpp
     eviction/eviction_test.cpp
     eviction/frequency_sketch_test.cpp
     eviction/idle_census_test.cpp
     eviction/idle_sweep_test.cpp
     outputs/ask_window_test.cpp
-    entities/circuit_breaker_test.cpp
+    entities/failures/circuit_breaker_test.cpp
     turns/crash_list_test.cpp
-    entities/failure_budget_test.cpp
+    entities/failures/failure_budget_test.cpp
     ../features/event_time/lane/growth_guard_test.cpp
     partitions/input_time_test.cpp
     shard_tables/last_changes_test.cpp
@@ -77,11 +77,11 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     shard_tables/request_window_test.cpp
     shard_tables/rows_test.cpp
     shard_tables/source_positions_test.cpp
-    entities/stored_states_test.cpp
+    entities/memory/stored_states_test.cpp
     shard_tables/tell_arrivals_test.cpp
     shard_tables/tell_queue_test.cpp
     shard_tables/tell_windows_test.cpp
-    entities/timer_queue_test.cpp
+    entities/timers/timer_queue_test.cpp
     messages/outbox_test.cpp
     inputs/blocking_run_test.cpp
     shards/closing_shards_test.cpp
@@ -155,7 +155,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     tell_test.cpp
     waiting_test.cpp
     workers_test.cpp
-    entities/shedding_test.cpp
+    entities/memory/shedding_test.cpp
     messages/inbox_test.cpp
     counters/dead_letter_log_test.cpp
     counters/turn_watch_test.cpp

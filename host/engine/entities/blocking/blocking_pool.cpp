@@ -1,0 +1,89 @@
+#include "host/engine/entities/blocking/blocking_pool.hpp"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "host/engine/entities/blocking/returned_turns.hpp"
+#include "host/engine/messages/lane_clock.hpp"
+#include "host/engine/turns/crash_report.hpp"
+#include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::size_t thread_name_bytes_max = 15;  // Linux's bound
+
+}  // namespace
+
+BlockingPool::BlockingPool(const Options& options) : counters_(options.lanes) {
+  const int made = sem_init(&queued_, 0, 0);
+  SHOAL_ASSERT(made == 0);
+  const std::string name = ("b-" + options.name).substr(0, thread_name_bytes_max);
+  for (std::uint32_t index = 0; index < options.threads; ++index) {
+    Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
+    worker.thread = std::thread([this, &worker] { loop(worker); });
+    pthread_setname_np(worker.thread.native_handle(), name.c_str());
+  }
+}
+
+BlockingPool::~BlockingPool() {
+  join();
+  sem_destroy(&queued_);
+}
+
+void BlockingPool::join() {
+  if (has_ended()) return;
+  for (std::size_t i = 0; i < workers_.size(); ++i) put(nullptr);  // each ends one thread
+  for (const auto& worker : workers_) worker->thread.join();
+}
+
+bool BlockingPool::has_ended() const {
+  return std::none_of(workers_.begin(), workers_.end(),
+                      [](const auto& worker) { return worker->thread.joinable(); });
+}
+
+void BlockingPool::put(std::unique_ptr<BlockingTurn> turn) {
+  queue_.enqueue(std::move(turn));
+  sem_post(&queued_);
+}
+
+std::uint32_t BlockingPool::running() const {
+  std::uint32_t count = 0;
+  for (const auto& worker : workers_) count += worker->watch.is_inside() ? 1 : 0;
+  return count;
+}
+
+// The semaphore guarantees that a turn is in the queue, but a single attempt may miss it.
+std::unique_ptr<BlockingTurn> BlockingPool::take() {
+  std::unique_ptr<BlockingTurn> turn;
+  const std::lock_guard lock(taking_);
+  while (!queue_.try_dequeue(turn)) std::this_thread::yield();
+  return turn;
+}
+
+void BlockingPool::loop(Worker& worker) {
+  const CrashWitness witness(worker.watch);
+  for (;;) {
+    while (sem_wait(&queued_) != 0) {  // interrupted by a signal
+    }
+    std::unique_ptr<BlockingTurn> turn = take();
+    if (!turn) return;
+    const bool is_record = turn->input && (*turn->input)->is_for<PartitionOffset>();
+    if (is_record && draining_.load(std::memory_order_acquire)) {
+      turn->end = BlockingEnd::not_begun;
+    } else {
+      worker.watch.set_turn(turn->turn);
+      const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id),
+                              turn->entity.shard);
+      turn->run(wall_clock_ns(), steady_ns(), worker.watch);
+    }
+    ReturnedTurns& home = *turn->home;
+    home.put(std::move(turn));
+  }
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,46 @@
+#include "host/engine/entities/durability/entity_reloads.hpp"
+
+#include <utility>
+
+namespace shoal::lanes {
+
+void EntityReloads::add(std::string_view id) {
+  to_reload_.emplace(id);
+  is_pending_ = true;
+  enlist();
+}
+
+void EntityReloads::cancel(std::string_view id) {
+  if (is_pending_) to_reload_.erase(std::string(id));
+  if (is_reading_) reloading_.erase(std::string(id));
+}
+
+bool EntityReloads::is_due() const {
+  const StoredStates& stored = states_.ledger();
+  return is_pending_ && !is_reading_ &&
+         (!stored.has_store() || context_.shared_state->is_store_stuck || stored.given_out(puts_));
+}
+
+// The log may begin with an erased entity that had the same id, whose events must not be applied to an
+// unwritten state of its successor. A tombstone therefore holds that state's place in the write order.
+void EntityReloads::start() {
+  reloading_.swap(to_reload_);
+  is_reading_ = std::exchange(is_pending_, false);
+  for (const std::string& id : reloading_) {
+    if (states_.ledger().find(id)) states_.ledger().put_tombstone(id, hash_of(id), StoredStates::held);
+  }
+}
+
+void EntityReloads::finish(const std::function<void(const std::string&)>& reloaded) {
+  StoredStates& stored = states_.ledger();
+  ++finished_;
+  is_reading_ = false;
+  for (const std::string& id : std::exchange(reloading_, {})) {
+    if (const journal::SharedState state = stored.find(id)) stored.put(state->view(), hash_of(id), 1);
+    reloaded(id);
+  }
+  puts_ = stored.puts();
+  enlist();
+}
+
+}  // namespace shoal::lanes

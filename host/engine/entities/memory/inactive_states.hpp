@@ -1,0 +1,137 @@
+#pragma once
+// InactiveStates keeps the serialized states of a durable shard's passivated entities, and is the shard's
+// client of the state store (a local RocksDB cache). It decides what to read from the store and what to
+// write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
+// store, and for a replicated type, the states stay in memory.
+//
+// An instance is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
+// and bytes, not with entity objects.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "host/engine/entities/memory/stored_states.hpp"
+#include "host/engine/entities/shard_context.hpp"
+#include "journal/lane_store.hpp"
+
+namespace shoal::lanes {
+
+class InactiveStates {
+ public:
+  static constexpr std::size_t dropped_at_once = 2'048;
+
+  explicit InactiveStates(const ShardContext& context);
+
+  // Holds the states that are in memory, and knows which other states the store has.
+  StoredStates& ledger() { return stored_; }
+  const StoredStates& ledger() const { return stored_; }
+
+  // Called when the shard has taken ownership of its log. The log is read only after the store has reported
+  // whether the store's content is still valid.
+  void open_store(const journal::Claimed& outcome);
+  // Opens the store for a shard that is read ahead. The store is emptied unless it matches `epochs`.
+  // Requires: there is a store.
+  journal::StoreShard open_store_ahead(std::vector<journal::OwnedEpoch> epochs);
+  // Sets the epoch of the last committed log record, for the marks of the following writes.
+  void set_epoch(const journal::OwnedEpoch& epoch) {
+    mark_.epoch = epoch.epoch;
+    mark_.owner = epoch.owner;
+  }
+  void store_opened(const std::optional<journal::StoreMark>& mark);
+  void close_store();
+  // Called when the store has lost `what`. The store and the shard are then rebuilt from the log.
+  void discard_store(const std::string& what);
+  bool is_store_open() const { return is_store_open_; }
+  // Whether the store still had valid data for the shard when the store was last opened, so that the data did
+  // not have to be rebuilt from the log.
+  bool is_store_as_left() const { return is_store_as_left_; }
+  // Whether the store contains all states of some checkpoint (a full copy of the shard in the log).
+  bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }
+  // Called for each log record of a recovery. A store that is older than the log's first record may hold
+  // entities whose erasures the log no longer has. It is then emptied, and rebuilt by the same recovery.
+  void note_replayed(journal::Sequence sequence) {
+    if (std::exchange(is_age_unchecked_, false)) drop_if_older_than(sequence);
+  }
+  // Whether the store already has the states that a replayed log record contains, or newer states.
+  bool is_in_stored_checkpoint(const journal::Record& record) const;
+
+  // Keeps a state, which may be written to the store once the log record with sequence number `needs` is
+  // committed. During a recovery, `needs` is ignored.
+  void retain(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs);
+  // Deletes the state of an entity whose erasure is in the current batch.
+  void erase(std::string_view id, std::uint64_t hash);
+  // Called for a closing shard. Such a shard activates no more entities, and its log has their states, so the
+  // states need not be kept.
+  void stop_retaining() { retains_ = false; }
+  bool retains() const { return retains_; }
+  // Called when the current batch of messages has appended its log records. Labels the states passivated in
+  // that batch with the last sequence number, which must be committed before they may go to the store.
+  void stamp();
+  // Called when the last log record of the checkpoint that began at `begin` has been appended.
+  void checkpoint_appended(journal::Sequence begin);
+  // Called when a replay has put all states of the checkpoint with these first and last log records.
+  void checkpoint_replayed(journal::Sequence begin, journal::Sequence last);
+  // Writes committed states to the store, as far as the limit on unfinished writes allows.
+  // Requires: is_store_open().
+  void write();
+  // Whether the last `write` stopped at that limit, and should be repeated when a write has finished.
+  bool is_behind() const { return is_behind_; }
+  void written(std::uint64_t number) {
+    written_ = number;
+    stored_.written(number);
+  }
+
+  // Adds the entity to the next `fetch` from the store.
+  void want(std::string_view id);
+  void fetch();
+  // Called when the store has answered for `count` of the wanted entities.
+  void fetched(std::size_t count) { awaited_ -= std::min(awaited_, count); }
+  bool awaits_states() const { return awaited_ > 0; }
+  // Requests the states of these entities from the store immediately.
+  void read(std::vector<std::string> ids) const;
+  // Requests the next states from a scan of the store, about `bytes` in total.
+  void walk(std::size_t bytes) const;
+
+  // Frees up to `dropped_at_once` states, and stops writing. Returns true when no state is left.
+  bool drop_some();
+  // Forgets all states, and all pending requests to the store.
+  void clear();
+
+ private:
+  // A checkpoint that has been appended to the log, and that the store's mark does not reflect yet.
+  struct AppendedCheckpoint {
+    journal::Sequence begin;
+    journal::Sequence end;
+    std::uint64_t puts = 0;
+  };
+
+  journal::StoreShard store_shard() const;
+  bool write_some();
+  void drop_if_older_than(journal::Sequence first);
+  void enlist_to_stamp();
+
+  const ShardContext& context_;
+  StoredStates stored_;
+  bool retains_ = true;
+  bool is_store_open_ = false;
+  bool is_store_as_left_ = false;
+  bool is_age_unchecked_ = false;
+  bool is_store_outdated_ = false;  // the next write empties the store first
+  journal::StoreMark mark_;         // the mark for the next write
+  journal::StoreMark found_mark_;   // the mark with which the store was opened
+  std::optional<AppendedCheckpoint> appended_checkpoint_;
+  std::uint64_t writes_ = 0;
+  std::uint64_t written_ = 0;  // the number of completed writes
+  bool is_behind_ = false;
+  bool is_to_stamp_ = false;
+  std::vector<std::string> to_fetch_;
+  std::size_t awaited_ = 0;  // the wanted states that have not arrived
+};
+
+}  // namespace shoal::lanes

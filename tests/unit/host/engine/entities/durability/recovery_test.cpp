@@ -1,0 +1,107 @@
+// Goal: events and stored states make an entity what it was. Method: records of one event each, written by
+// hand.
+
+#include "host/engine/entities/durability/recovery.hpp"
+
+#include "host/engine/entities/shard_stop.hpp"
+#include "journal/record_codec.hpp"
+#include "tests/unit/host/engine/entities/shard_fakes.hpp"
+
+namespace shoal::lanes::shard_fakes {
+namespace {
+
+struct RecoveryPart : testing::Test, FakeLife {
+  RecoveryPart() : FakeLife(ShardKind::recovering) {}
+  void replay(std::string_view id, std::uint64_t revision, std::string_view text) {
+    const journal::Event event{context.generations().old_type().events[0].number, event_version, text};
+    journal::Record record{{}, journal::TurnRecord{id, revision, 1, {&event, 1}, {}}};
+    record.header.sequence = journal::Sequence{revision};
+    std::string bytes(journal::encoded_bytes_max(record.body), '\0');
+    bytes.resize(journal::encode(record.header, record.body, bytes.data()));
+    recovery.replay(turn, record, bytes);
+  }
+  std::uint32_t event_version = 1;
+  Recovery recovery{context, entities, states, unrecovered, reloads, snapshots, switches, life};
+};
+
+TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {
+  states.ledger().note_in_store("a");
+  replay("a", 1, "x");
+  replay("a", 2, "y");
+  replay("a", 3, "z");
+  for (const char* state : {"Xy", "Xyz"}) {
+    EXPECT_TRUE(recovery.fetch_deferred(2));
+    EXPECT_EQ(store.asked, Texts{"a"});
+    recovery.states_fetched(turn, answer_of("a", "X"));
+    EXPECT_EQ(object("a"), state);
+  }
+  EXPECT_FALSE(recovery.fetch_deferred(2));
+  EXPECT_TRUE(recovery.has_found_all(turn));
+}
+
+TEST_F(RecoveryPart, EventsWithoutTheirStateDiscardTheStore) {
+  replay("b", 1, "x");
+  replay("a", 2, "y");
+  EXPECT_FALSE(recovery.has_found_all(turn));
+  EXPECT_EQ(store.discarded, "it has lost the state of entity a");
+}
+
+TEST_F(RecoveryPart, AnUnknownEventStopsItsEntityAndAForeignIdIsNamed) {
+  event_version = 2;
+  replay("a", 1, "x");
+  EXPECT_EQ(life.check_new(turn, "a"), DeadLetterReason::unreadable);
+  EXPECT_TRUE(unrecovered.needs_whole_log());
+  replay("-b", 1, "x");
+  EXPECT_TRUE(recovery.misplaced().starts_with("this shard holds the state of entity -b"));
+}
+
+TEST_F(RecoveryPart, AShardThatClosesDuringItsRecoveryMakesNoEntityAndDoesNotOpen) {
+  context.flags().is_closing = true;
+  replay("a", 1, "x");
+  EXPECT_FALSE(find("a"));
+  EXPECT_FALSE(recovery.has_found_all(turn));
+}
+
+TEST_F(RecoveryPart, AnEntityThatIsHalfReloadedHasNoTurnAndNoSnapshot) {
+  context.journal->recovered();
+  Entity& entity = entities.insert("a", hash_of("a"));
+  entities.attach(entity).mode = EntityMode::reloading;
+  queue_tell(waiting, turn, entity, "waits");
+  reloads.add("a");
+  reloads.start();
+  replay("a", 1, "x");
+  ASSERT_EQ(object("a"), "x");
+  EXPECT_FALSE(life.take_waiting(context.ref_of(entity)));
+  snapshots.append_active(entity, EntitySnapshots::Target::log_and_store);
+  EXPECT_EQ(log.snapshots, Texts{});
+  ShardStop stop(context, entities, waiting, life);
+  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) {});
+  EXPECT_TRUE(stop.stop_some(turn, [] { return true; }));
+  EXPECT_EQ(calls, Texts{});
+}
+
+TEST_F(RecoveryPart, AReloadThatAClosingShardEndsGivesTheStoreNoOldState) {
+  context.journal->recovered();
+  reloads.add("a");
+  reloads.start();
+  recovery.replay(turn, {{}, journal::Snapshot{{"a", 5, 1, "old"}, {}}}, "");
+  ASSERT_NE(states.ledger().find("a"), nullptr);
+  context.flags().is_closing = true;
+  recovery.reloaded(turn);
+  count_log();
+  states.write();
+  EXPECT_TRUE(store.writes.empty());
+}
+
+TEST_F(RecoveryPart, AnEntityThatAClosingShardHasEndedIsNotReloaded) {
+  context.journal->recovered();
+  reloads.add("a");
+  reloads.start();
+  context.flags().is_closing = true;
+  replay("a", 1, "x");
+  recovery.reloaded(turn);
+  EXPECT_FALSE(find("a"));
+}
+
+}  // namespace
+}  // namespace shoal::lanes::shard_fakes
