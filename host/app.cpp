@@ -169,17 +169,17 @@ class Host {
   std::optional<modules::Registry> registry_;
   std::optional<control::SinkWriters> writers_;
   control::ReplicaMonitor replicas_{replica_options()};
-  lanes::TypeDirectory types_;
-  lanes::ActiveLimits limits_;
-  std::optional<lanes::DeadLetterLog> dead_letters_;
+  engine::TypeDirectory types_;
+  engine::ActiveLimits limits_;
+  std::optional<engine::DeadLetterLog> dead_letters_;
   std::unique_ptr<control::Journal> journal_;    // is checked even if the host needs no journal
   std::unique_ptr<control::LaneStores> stores_;  // for durable types, unless states stay in memory
   // Delivery reports and issues arrive from other threads as soon as the producer and the lanes run.
-  std::unique_ptr<lanes::LaneGroup> lanes_;
+  std::unique_ptr<engine::LaneGroup> lanes_;
   std::optional<strategies::StrategyPool> strategies_;       // empty on a standalone host
   std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null on a standalone host
-  std::optional<lanes::TurnWatchdog> watchdog_;
-  std::optional<lanes::HangDetector> hangs_;
+  std::optional<engine::TurnWatchdog> watchdog_;
+  std::optional<engine::HangDetector> hangs_;
   std::optional<control::MemoryShedder> shedder_;
   std::unique_ptr<control::Outputs> outputs_;
   std::unique_ptr<sources::SourceController> sources_;
@@ -217,13 +217,13 @@ Result<void> Host::start() {
   saved_revisions_.emplace(std::move(saved));
   crashes_.emplace(control::CrashMonitor::Options{process::crashes_file(config_), config_.node.name, &types_,
                                                   [this] { control_.put([] {}); }});
-  lanes::report_crashes(
+  engine::report_crashes(
       {process::crashes_file(config_), host_number_, config_.node.name, process::await_log});
   SHOAL_TRY(deployments, deployment::DiskStore::open({process::deployments_directory(config_),
                                                       process::module_copies_directory(config_),
                                                       process::crashed_modules_file(config_)}));
   deployments_.emplace(std::move(deployments));
-  lanes::report_crashed_modules(process::crashed_modules_file(config_));
+  engine::report_crashed_modules(process::crashed_modules_file(config_));
   registry_.emplace(modules::Registry::Options{
       .copies_dir = process::module_copies_directory(config_),
       .log = log_of_module,
@@ -234,7 +234,7 @@ Result<void> Host::start() {
   journal_ = std::move(journal);
   SHOAL_TRY(outputs, control::Outputs::create(
                          config_, {host_number_, memory_limit_,
-                                   [this](LaneIndex lane) -> lanes::Lane& { return lanes_->lane(lane); }}));
+                                   [this](LaneIndex lane) -> engine::Lane& { return lanes_->lane(lane); }}));
   outputs_ = std::move(outputs);
   if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
   if (sharding_) strategies_.emplace(sharding_->waker());
@@ -260,7 +260,7 @@ control::ReplicaMonitor::Options Host::replica_options() {
   options.config = &current_;
   options.wake_lanes = [this] { lanes_->wake(); };
   options.tell_lanes = [this] {
-    lanes_->on_each_lane([](lanes::Lane& lane) { lane.part<lanes::ReplicaRun>().follow_board(); });
+    lanes_->on_each_lane([](engine::Lane& lane) { lane.part<engine::ReplicaRun>().follow_board(); });
   };
   options.running_definition = [this](const std::string& type) {
     const auto open = types_.find(type);
@@ -282,11 +282,11 @@ Result<void> Host::make_lanes() {
     stores_ = std::move(stores);
     if (config_.cluster.is_on()) stores_->sweep_every(control::store_sweep_interval);
   }
-  const auto hosts = sharding_ ? std::make_shared<lanes::Hosts>(host_number_) : nullptr;
+  const auto hosts = sharding_ ? std::make_shared<engine::Hosts>(host_number_) : nullptr;
   SHOAL_TRY(secrets, application::read_keys(config_.node.module_key_file));
-  std::vector<std::unique_ptr<lanes::Lane>> made;
+  std::vector<std::unique_ptr<engine::Lane>> made;
   for (std::uint32_t index = 0; index < config_.node.lanes; ++index) {
-    lanes::Lane::Options options;
+    engine::Lane::Options options;
     options.index = LaneIndex{index};
     options.lane_count = config_.node.lanes;
     options.spin = std::chrono::microseconds(config_.node.lane_spin_us);
@@ -299,8 +299,8 @@ Result<void> Host::make_lanes() {
     options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     // A tell waits for its sender's commit, and its acknowledgement for its receiver's.
-    options.tell_times.resend_after_ns += 2 * lanes::ns_per_ms * config_.node.latency_ms;
-    options.on_issue = [this](lanes::PartitionEvent issue) { sources_->report_issue(std::move(issue)); };
+    options.tell_times.resend_after_ns += 2 * engine::ns_per_ms * config_.node.latency_ms;
+    options.on_issue = [this](engine::PartitionEvent issue) { sources_->report_issue(std::move(issue)); };
     if (!secrets.empty()) options.letter_secret = secrets.front();
     options.dead_letters = &*dead_letters_;
     if (traces_) options.spans = &traces_->queue_of(options.index);
@@ -308,7 +308,7 @@ Result<void> Host::make_lanes() {
     options.replicas = &replicas_.board();
     options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
-    options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
+    options.clock.boot = [](void*) { return engine::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
     options.turn_limit.bytes_max = std::size_t{config_.journal.turn_mib_max} * 1024 * 1024;
     options.held_bytes_max = std::min(options.held_bytes_max, budget_.held_bytes());
@@ -318,15 +318,15 @@ Result<void> Host::make_lanes() {
     options.input_horizon_ms = 0;
     options.hosts = hosts;
     if (sharding_)
-      options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };
+      options.on_shard = [this](const engine::ShardEvent& event) { sharding_->on_shard_event(event); };
     options.handover_timeout = std::chrono::milliseconds(config_.sharding.handover_timeout_ms);
-    made.push_back(lanes::make_lane(std::move(options)));
+    made.push_back(engine::make_lane(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
     if (stores_) stores_->give(*made.back(), memory_limit_ / unwritten_share / config_.node.lanes);
   }
-  lanes_ = std::make_unique<lanes::LaneGroup>(
+  lanes_ = std::make_unique<engine::LaneGroup>(
       std::move(made),
-      [this, rows = std::make_shared<lanes::RowBudget>(budget_.row_bytes(), budget_.row_overdraft_bytes())](
+      [this, rows = std::make_shared<engine::RowBudget>(budget_.row_bytes(), budget_.row_overdraft_bytes())](
           const modules::EntityType& type) {
         const auto config = current_.get();
         auto policy = control::type_policy(*config, type);
@@ -356,13 +356,13 @@ Result<void> Host::open_journal(const std::string& type, std::uint32_t shards) {
 }
 
 void Host::make_watchdog() {
-  lanes::TurnWatchdog::Options options;
+  engine::TurnWatchdog::Options options;
   for (std::uint32_t index = 0; index < lanes_->count(); ++index) {
     options.watches.push_back(&lanes_->lane(LaneIndex{index}).turn_watch());
   }
   options.warn_after = std::chrono::milliseconds(config_.node.turn_warning_ms);
-  options.names_of = [this](lanes::TypeNumber number) {
-    lanes::TurnWatchdog::Names names;
+  options.names_of = [this](engine::TypeNumber number) {
+    engine::TurnWatchdog::Names names;
     for (const auto& open : types_.all()) {
       if (open->number != number) continue;
       const auto rollout = open->rollout->current();
@@ -374,13 +374,13 @@ void Host::make_watchdog() {
   };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   const auto usage_of = [this](LaneIndex index) {
-    const lanes::Lane& lane = lanes_->lane(index);
-    return lanes::HangDetector::Usage{lanes::HangDetector::Seconds(lane.cpu_seconds()),
-                                      lanes::is_thread_sleeping(lane.turn_watch().thread_id())};
+    const engine::Lane& lane = lanes_->lane(index);
+    return engine::HangDetector::Usage{engine::HangDetector::Seconds(lane.cpu_seconds()),
+                                       engine::is_thread_sleeping(lane.turn_watch().thread_id())};
   };
-  hangs_.emplace(lanes::HangDetector::Options{options.watches,
-                                              std::chrono::milliseconds(config_.node.turn_timeout_ms),
-                                              usage_of, lanes::crash_on_hang});
+  hangs_.emplace(engine::HangDetector::Options{options.watches,
+                                               std::chrono::milliseconds(config_.node.turn_timeout_ms),
+                                               usage_of, engine::crash_on_hang});
   watchdog_.emplace(std::move(options));
 }
 
@@ -391,9 +391,9 @@ void Host::make_shedder() {
   options.interval = std::chrono::milliseconds(config_.node.memory_poll_ms);
   options.lane_count = lanes_->count();
   options.used_bytes = [] { return control::read_memory_used(); };
-  options.count = [this](std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus done) {
-    lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](lanes::Lane& self) {
-      self.count_sheddable(now_tick, [done](const lanes::ShedCandidates& candidates) {
+  options.count = [this](std::uint32_t lane, std::uint32_t now_tick, engine::Shedding::OnCensus done) {
+    lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](engine::Lane& self) {
+      self.count_sheddable(now_tick, [done](const engine::ShedCandidates& candidates) {
         // Memory that this thread has freed is released first, because it would otherwise be measured as in
         // use.
         process::release_free_memory();
@@ -401,12 +401,12 @@ void Host::make_shedder() {
       });
     });
   };
-  options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& command, lanes::Shedding::Shed done) {
-    lanes_->lane(LaneIndex{lane}).put([command, done = std::move(done)](lanes::Lane& self) {
+  options.shed = [this](std::uint32_t lane, const engine::ShedCommand& command, engine::Shedding::Shed done) {
+    lanes_->lane(LaneIndex{lane}).put([command, done = std::move(done)](engine::Lane& self) {
       self.shed(command, done);
     });
   };
-  options.name_of = [this](lanes::TypeNumber number) {
+  options.name_of = [this](engine::TypeNumber number) {
     for (const auto& open : types_.all()) {
       if (open->number == number) return open->name;
     }
@@ -638,7 +638,7 @@ void Host::reload() {
   current_.set({own, *application});
   process::change_logging(config_.log);
   const std::chrono::microseconds spin(config_.node.lane_spin_us);
-  lanes_->on_each_lane([spin](lanes::Lane& lane) { lane.set_spin(spin); });
+  lanes_->on_each_lane([spin](engine::Lane& lane) { lane.set_spin(spin); });
   spdlog::info("reloaded the configuration: {} keys changed", reload.changed.size());
   for (const std::string& key : reload.changed) spdlog::info("{} has changed", key);
   for (const std::string& key : reload.needs_restart)

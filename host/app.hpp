@@ -6,10 +6,10 @@
 
 #include "host/config/loader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 class LaneGroup;
 class TypeDirectory;
-}  // namespace shoal::lanes
+}  // namespace shoal::engine
 
 namespace shoal::host {
 
@@ -18,7 +18,7 @@ using ReadAgain = std::function<Result<config::Loaded>()>;
 
 // Lets a test close and open shards of the running host. The function is called at least every 50 ms until
 // the host stops. [control]
-using MoveShards = std::function<void(lanes::LaneGroup& lanes, const lanes::TypeDirectory& types)>;
+using MoveShards = std::function<void(engine::LaneGroup& lanes, const engine::TypeDirectory& types)>;
 
 // Runs a host until it is told to stop or is removed from its cluster. SIGHUP reloads the configuration. The
 // result is the exit code:

@@ -15,14 +15,14 @@
 namespace {
 
 [[noreturn]] void exit_with_handlers(const char* function, int status) {
-  shoal::lanes::crash_on_exit(function);
+  shoal::engine::crash_on_exit(function);
   reinterpret_cast<void (*)(int)>(::dlsym(RTLD_NEXT, function))(status);
   std::abort();
 }
 
 // This avoids `dlsym`, which is unsafe in a signal handler and after a fork.
 [[noreturn]] void exit_at_once(const char* function, int status) {
-  shoal::lanes::crash_on_exit(function);
+  shoal::engine::crash_on_exit(function);
   ::syscall(SYS_exit_group, status);
   std::abort();
 }

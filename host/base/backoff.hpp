@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Backoff {
   std::int64_t min_ms;
@@ -23,4 +23,4 @@ struct Backoff {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 template <class Item>
 class BTree {
@@ -191,4 +191,4 @@ class BTree {
   std::vector<Node> garbage_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t array_chunk_bytes_max = 64 * 1024;
 
@@ -59,4 +59,4 @@ class ChunkedArray {
   std::size_t size_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

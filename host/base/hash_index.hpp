@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A half-open range of tags. A tag is the upper half of a hash, so `end` is at most 2^32.
 struct TagRange {
@@ -266,4 +266,4 @@ bool HashIndex<Value>::drop_some() {
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

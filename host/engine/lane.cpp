@@ -13,7 +13,7 @@
 #include "host/modules/thread_exits.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -479,4 +479,4 @@ void Lane::turn_away() {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

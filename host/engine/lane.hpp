@@ -28,7 +28,7 @@
 #include "host/engine/shards/closing_shards.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The components of a lane that features may use. [lane]
 struct LaneCore {
@@ -260,4 +260,4 @@ class Lane {
   clockid_t cpu_clock_{};  // measures the CPU time of `thread_`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

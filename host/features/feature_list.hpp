@@ -14,7 +14,7 @@ namespace shoal::host {
 struct EarlyParts {
   control::ApplicationRequests& application;
   control::ModuleLoading& loading;
-  const lanes::TurnWatchdog& watchdog;
+  const engine::TurnWatchdog& watchdog;
   control::JournalParts journal;
   control::CrashMonitor& crashes;
   const control::ReplicaMonitor& replicas;

@@ -14,7 +14,7 @@
 #include "host/features/replicas/lane/replica_homes.hpp"
 #include "host/features/replicas/lane/replica_run.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::unique_ptr<Lane> make_lane(LaneOptions options) {
   using Round = RoundStage;
@@ -36,4 +36,4 @@ std::unique_ptr<Lane> make_lane(LaneOptions options) {
   return lane;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,8 +5,8 @@
 
 #include "host/engine/lane.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::unique_ptr<Lane> make_lane(LaneOptions options);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

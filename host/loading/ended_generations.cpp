@@ -30,7 +30,7 @@ void EndedGenerations::release(Ended ended) {
   if (!ended.mapping.may_unmap) return;
   const Leaving& leaving = leaving_.emplace_back(Leaving{std::move(ended)});
   lanes_.gather<bool>(
-      [name = leaving.ended.mapping.own_name](lanes::Lane&) {
+      [name = leaving.ended.mapping.own_name](engine::Lane&) {
         modules::ThreadExits::run_of(name);
         return std::vector<bool>();
       },

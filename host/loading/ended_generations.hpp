@@ -28,7 +28,7 @@ class EndedGenerations {
   };
 
   // The arguments must outlive this object, and the thread's jobs.
-  EndedGenerations(modules::Registry& registry, lanes::LaneGroup& lanes, base::Worker& thread)
+  EndedGenerations(modules::Registry& registry, engine::LaneGroup& lanes, base::Worker& thread)
       : registry_(registry), lanes_(lanes), thread_(thread) {}
 
   void add(Ended ended);
@@ -49,7 +49,7 @@ class EndedGenerations {
   void release(Ended ended);
 
   modules::Registry& registry_;
-  lanes::LaneGroup& lanes_;
+  engine::LaneGroup& lanes_;
   base::Worker& thread_;
   std::vector<Ended> kept_;
   std::vector<Leaving> leaving_;

@@ -26,12 +26,12 @@ void log_info(const std::string& text) { spdlog::info("{}", text); }
 void log_warning(const std::string& text) { spdlog::warn("{}", text); }
 
 // Passivated entities are not counted anywhere, so they are estimated from the sizes of the logs.
-std::uint64_t entities_to_recover(const lanes::OpenType& type) {
+std::uint64_t entities_to_recover(const engine::OpenType& type) {
   constexpr std::uint64_t log_bytes_per_entity = 128;
   std::uint64_t log_bytes = 0;
-  for (const lanes::ShardLoad& load : *type.loads)
+  for (const engine::ShardLoad& load : *type.loads)
     log_bytes += load.log_bytes.load(std::memory_order_relaxed);
-  return std::max(type.sum(&lanes::TypeCounters::entities), log_bytes / log_bytes_per_entity);
+  return std::max(type.sum(&engine::TypeCounters::entities), log_bytes / log_bytes_per_entity);
 }
 
 const config::Module* find_module(const config::Config& config, const std::string& name) {
@@ -170,8 +170,8 @@ application::RunningTypes ModuleLoading::running_types() const {
       if (open->placement->is_settled())
         type.partitioner = detail::ShardFunction::parse(open->partitioner).partitioner;
       type.entities_max = entities_to_recover(*open);
-      type.has_parked = open->sum(&lanes::TypeCounters::parked) > 0;
-      type.is_suspended = options_.types.lanes->suspension_of(*open) != lanes::Suspension::none;
+      type.has_parked = open->sum(&engine::TypeCounters::parked) > 0;
+      type.is_suspended = options_.types.lanes->suspension_of(*open) != engine::Suspension::none;
     }
   }
   return types;

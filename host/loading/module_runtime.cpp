@@ -112,7 +112,7 @@ Result<void> ModuleRuntime::add(Loaded loaded, const config::Config& config) {
                generation.number().value, generation.source().string());
   warn_of_other_provider(config, begun);
   begun.generation->set_revision(loaded.file.revision);
-  lanes::report_crashes_of(generation);
+  engine::report_crashes_of(generation);
   retire([&](const Loaded& earlier) { return earlier.file == loaded.file; });
   loaded_.push_back(std::move(loaded));
   return success();

@@ -52,7 +52,7 @@ class ModuleRuntime : public deployment::Runtime {
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies;
     // How long the input of a module that starts on trial waits for the fallback to get ready.
     std::int64_t fallback_timeout_ms = 0;
-    lanes::LaneGroup* lanes = nullptr;
+    engine::LaneGroup* lanes = nullptr;
   };
 
   explicit ModuleRuntime(Options options) : options_(std::move(options)) {}

@@ -34,7 +34,7 @@ Error writer_error(const config::Sink& sink, const WrittenPart& part, const Erro
                part.options.part == SHOAL_RECORD_KEY ? "keys" : "values", part.format, why.message);
 }
 
-bool has_replaced_writer(const lanes::SinkFormat& format, const modules::FormatTable& formats) {
+bool has_replaced_writer(const engine::SinkFormat& format, const modules::FormatTable& formats) {
   const auto is_replaced = [&](const auto& writer) {
     return writer && writer->format() != formats.find(writer->format()->name);
   };
@@ -43,8 +43,8 @@ bool has_replaced_writer(const lanes::SinkFormat& format, const modules::FormatT
 
 }  // namespace
 
-Result<lanes::SinkFormat> open_writers(const config::Sink& sink, const modules::FormatTable& formats) {
-  lanes::SinkFormat opened{
+Result<engine::SinkFormat> open_writers(const config::Sink& sink, const modules::FormatTable& formats) {
+  engine::SinkFormat opened{
       .built_in_key = kafka::built_in_key_format(sink.key.format).value_or(kafka::KeyFormat::string)};
   for (const WrittenPart& part : written_parts(sink)) {
     const auto format = formats.find(part.format);
@@ -96,7 +96,7 @@ bool SinkWriters::poll(Clock::time_point now, const Sinks& running) {
   if (thread_.job_count() > 0) return std::exchange(has_changed_, false);
   const bool has_new_formats = std::exchange(formats_version_, formats_.version()) != formats_.version();
   for (const auto& entry : entries_) {
-    const lanes::SinkFormat& format = entry->format;
+    const engine::SinkFormat& format = entry->format;
     const bool is_due = entry->tried_round != round_ || (!entry->failure.empty() && now >= entry->retry_at) ||
                         (has_new_formats && (!format.is_open || has_replaced_writer(format, formats_)));
     if (!entry->is_wanted || !is_due) continue;
@@ -110,7 +110,7 @@ bool SinkWriters::poll(Clock::time_point now, const Sinks& running) {
   return std::exchange(has_changed_, false);
 }
 
-void SinkWriters::finish(Entry& entry, const Result<lanes::SinkFormat>& opened) {
+void SinkWriters::finish(Entry& entry, const Result<engine::SinkFormat>& opened) {
   if (opened) {
     spdlog::info("sink '{}' has opened its format", entry.sink.name);
     entry.format = opened.value();
@@ -127,10 +127,10 @@ void SinkWriters::finish(Entry& entry, const Result<lanes::SinkFormat>& opened) 
   entry.retry_at = now_ + entry.backoff;
 }
 
-lanes::SinkFormat SinkWriters::format_of(const config::Sink& sink) const {
+engine::SinkFormat SinkWriters::format_of(const config::Sink& sink) const {
   if (written_parts(sink).empty()) return {.built_in_key = *kafka::built_in_key_format(sink.key.format)};
   const Entry* entry = find(sink);
-  return entry != nullptr ? entry->format : lanes::SinkFormat{.is_open = false};
+  return entry != nullptr ? entry->format : engine::SinkFormat{.is_open = false};
 }
 
 std::string SinkWriters::Entry::obstacle() const {

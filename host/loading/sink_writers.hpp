@@ -21,7 +21,7 @@ namespace shoal::control {
 
 // These two functions may block. They fail like FormatWriter::open, and name the sink. `check_writers`
 // changes nothing, and skips a format that is not among `formats`. [any-thread]
-Result<lanes::SinkFormat> open_writers(const config::Sink& sink, const modules::FormatTable& formats);
+Result<engine::SinkFormat> open_writers(const config::Sink& sink, const modules::FormatTable& formats);
 Result<void> check_writers(const config::Sink& sink, const modules::Formats& formats);
 
 class SinkWriters {
@@ -40,7 +40,7 @@ class SinkWriters {
   // Forgets the sinks that are neither wanted nor `running`. Returns whether `format_of` has changed.
   bool poll(Clock::time_point now, const Sinks& running);
 
-  lanes::SinkFormat format_of(const config::Sink& sink) const;
+  engine::SinkFormat format_of(const config::Sink& sink) const;
   // Empty if all of the newest sinks are open, and each has had an attempt since the last `refresh`. The
   // others must not hold back the revision that corrects them.
   std::string waits_for() const;
@@ -51,7 +51,7 @@ class SinkWriters {
     std::string obstacle() const;
 
     const config::Sink sink;
-    lanes::SinkFormat format{.is_open = false};
+    engine::SinkFormat format{.is_open = false};
     bool is_wanted = true;
     bool is_newest = true;
     std::uint64_t tried_round = 0;  // in which the last finished attempt began
@@ -61,7 +61,7 @@ class SinkWriters {
   };
 
   Entry* find(const config::Sink& sink) const;
-  void finish(Entry& entry, const Result<lanes::SinkFormat>& opened);
+  void finish(Entry& entry, const Result<engine::SinkFormat>& opened);
 
   const modules::FormatTable& formats_;
   const std::function<void()> wake_;

@@ -12,14 +12,14 @@ namespace shoal::control {
 
 namespace {
 
-lanes::OnFailure on_failure(const std::string& text) {
-  if (text == "restart") return lanes::OnFailure::restart;
-  return text == "park" ? lanes::OnFailure::park : lanes::OnFailure::stop;
+engine::OnFailure on_failure(const std::string& text) {
+  if (text == "restart") return engine::OnFailure::restart;
+  return text == "park" ? engine::OnFailure::park : engine::OnFailure::stop;
 }
 
 // Checks that the type supports the configured durability.
-Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& type) {
-  if (wanted == lanes::Durability::none) return success();
+Result<void> check_durable(engine::Durability wanted, const modules::EntityType& type) {
+  if (wanted == engine::Durability::none) return success();
   const std::string key = "types." + type.name + ".durability";
   if (type.behaviour.may_block()) {
     return error(ErrorCode::bad_config, key + " must be \"none\": turns of this type may block");
@@ -30,7 +30,7 @@ Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& 
                      " must be \"none\": the type cannot save and load its state (in C++, it needs "
                      "SHOAL_FIELDS, and .state(shoal::json) if its messages are raw)");
   }
-  if (wanted == lanes::Durability::events && type.behaviour.event_count() == 0) {
+  if (wanted == engine::Durability::events && type.behaviour.event_count() == 0) {
     return error(ErrorCode::bad_config,
                  key + " must be \"none\" or \"state\": the type has no events (in C++: .event<…>)");
   }
@@ -47,16 +47,16 @@ Result<void> check_rows(const config::EntityType& from, const modules::EntityTyp
   const std::string prefix = "types." + type.name + ".";
   if (type.behaviour.may_block())
     return refuse("which a blocking type cannot have: keep them in another type");
-  if (from.durability == lanes::Durability::none)
+  if (from.durability == engine::Durability::none)
     return refuse("which are stored in the journal: set " + prefix + R"(durability to "state" or "events")");
   if (from.replicated) return refuse("which replicas would lack: remove " + prefix + "replicated");
-  if (!from.publish.empty() && from.durability == lanes::Durability::state)
+  if (!from.publish.empty() && from.durability == engine::Durability::state)
     return refuse("which published states would lack: remove " + prefix + "publish, and emit the changes");
   return success();
 }
 
 Result<void> read_replication(const config::Config& config, const modules::EntityType& type,
-                              lanes::TypePolicy& policy) {
+                              engine::TypePolicy& policy) {
   const config::EntityType& from = config::settings_of(config, type.name);
   if (from.replicated && !type.behaviour.describes()) {
     return error(ErrorCode::bad_config,
@@ -86,7 +86,7 @@ Result<void> read_replication(const config::Config& config, const modules::Entit
   return success();
 }
 
-void read_pipeline(const config::Config& config, const std::string& type, lanes::TypePolicy& policy) {
+void read_pipeline(const config::Config& config, const std::string& type, engine::TypePolicy& policy) {
   policy.is_timed = is_timed(config, type);
   if (!policy.is_timed) return;
   for (const std::string& name : settings_of(config, type).upstream)
@@ -103,7 +103,7 @@ void read_pipeline(const config::Config& config, const std::string& type, lanes:
 
 // Watermarks wait for finished records and for acknowledgements, so a timed type defers neither. Nor may the
 // wait of a state look like lag.
-lanes::CommitIntervals commit_intervals_of(const config::Config& config, const std::string& type) {
+engine::CommitIntervals commit_intervals_of(const config::Config& config, const std::string& type) {
   const std::int64_t latency_ms = settings_of(config, type).latency_ms.value_or(config.node.latency_ms);
   std::int64_t state_ms = latency_ms == 0 || is_timed(config, type) ? 0 : 1'000;
   for (const std::int64_t warning_ms : {config.node.lag_warning_ms, config.node.progress_warning_ms}) {
@@ -111,13 +111,13 @@ lanes::CommitIntervals commit_intervals_of(const config::Config& config, const s
   }
   constexpr std::int64_t acknowledgement_ms_max = 200;  // well below the timeout of a retransmission
   const std::int64_t acknowledgement_ms = std::min({4 * latency_ms, acknowledgement_ms_max, state_ms});
-  const auto at_least_latency = [&](std::int64_t ms) { return std::max(ms, latency_ms) * lanes::ns_per_ms; };
+  const auto at_least_latency = [&](std::int64_t ms) { return std::max(ms, latency_ms) * engine::ns_per_ms; };
   return {at_least_latency(0), at_least_latency(acknowledgement_ms), at_least_latency(state_ms)};
 }
 
-Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
+Result<engine::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
-  lanes::TypePolicy policy;
+  engine::TypePolicy policy;
   policy.durability = from.durability;
   SHOAL_TRYV(check_rows(from, type));
   SHOAL_TRYV(check_durable(policy.durability, type));
@@ -138,7 +138,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
     policy.erase_after = unchanged;
   }
   policy.is_shed = from.on_memory_pressure == "passivate";
-  policy.eviction = from.eviction == "lru" ? lanes::EvictionPolicy::lru : lanes::EvictionPolicy::tinylfu;
+  policy.eviction = from.eviction == "lru" ? engine::EvictionPolicy::lru : engine::EvictionPolicy::tinylfu;
   if (!from.stop_message.empty()) {
     policy.stop_message = modules::message_number(from.stop_message);
     if (type.find_message(from.stop_message) == nullptr) {
@@ -158,7 +158,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.failure.failure_window_ms = from.failure_window_ms;
   policy.breaker.rejections_max = from.rejections_max;
   if (!from.parked.empty())
-    policy.parked = std::make_shared<lanes::EntityIds>(from.parked.begin(), from.parked.end());
+    policy.parked = std::make_shared<engine::EntityIds>(from.parked.begin(), from.parked.end());
   policy.requests.window_ms = from.request_window_ms;
   policy.requests.bytes_max = std::uint64_t{from.request_window_mib} * 1024 * 1024;
   policy.blocking_threads = from.blocking_threads;
@@ -186,7 +186,7 @@ Result<void> check_settings(const config::Config& config, const modules::Registr
   return success();
 }
 
-Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
+Result<engine::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
   const config::EntityType* heir = type_of_log(config, type.name);
   if (heir != nullptr && heir->name != type.name) {
     return error(ErrorCode::bad_config,
@@ -210,7 +210,7 @@ Result<lanes::TypePolicy> type_policy(const config::Config& config, const module
     policy.requests.longest_window_ms =
         std::max<std::int64_t>(policy.requests.longest_window_ms, other.request_window_ms);
   }
-  if (policy.durability == lanes::Durability::none) return policy;
+  if (policy.durability == engine::Durability::none) return policy;
   for (const config::EntityType& other : config.types) {
     if (other.name == type.name || other.durability == config::Durability::none ||
         journal::type_number(log_name_of(config, other.name)) != type.number) {

@@ -11,7 +11,7 @@ namespace shoal::control {
 // The limit on active entities is not part of the policy, because that limit can change at run time. Fails
 // with bad_config if the type lacks the configured stop message, if the minimum backoff exceeds the maximum,
 // or if the hash of the type's name collides with that of another durable type.
-Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type);
+Result<engine::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type);
 
 // Whether the type cannot run with the default settings, and the application has neither a table nor a source
 // for it. Such a type is loaded with its module, but is not opened.

@@ -19,7 +19,7 @@ namespace {
 
 using management::ModuleOverview;
 
-void add_counts(const modules::EntityType* type, const lanes::RolloutProgress::Generation& counts,
+void add_counts(const modules::EntityType* type, const engine::RolloutProgress::Generation& counts,
                 const modules::Generation* newer, deployment::Progress& progress) {
   if (type == nullptr || progress.generations.empty()) return;
   ModuleOverview::Generation& generation =
@@ -64,9 +64,9 @@ bool keeps_partitioner(const config::Config& from, const config::Config& to, con
 
 }  // namespace
 
-Result<void> check_not_renamed(const lanes::LaneGroup& lanes, const config::Config& config,
+Result<void> check_not_renamed(const engine::LaneGroup& lanes, const config::Config& config,
                                const std::string& type) {
-  const lanes::TypeNumber number = journal::type_number(log_name_of(config, type));
+  const engine::TypeNumber number = journal::type_number(log_name_of(config, type));
   for (const auto& open : lanes.types()) {
     if ((open->name == type) == (open->number == number)) continue;
     return error(ErrorCode::refused,
@@ -192,7 +192,7 @@ void TypeRollouts::drop_incompatible_fallback(Type& type) const {
 void TypeRollouts::give_to_sources(const std::string& name, Type& type) {
   sources::LoadedType loaded{type.wanted};
   if (type.wanted.old_type && has_source(*config_, name)) {
-    const Result<lanes::TypePolicy> policy = options_.lanes->policy_of(*type.wanted.old_type);
+    const Result<engine::TypePolicy> policy = options_.lanes->policy_of(*type.wanted.old_type);
     if (policy) loaded.policy = policy.value();
     if (!policy) refuse(type, policy.error());
   }
@@ -252,7 +252,7 @@ void TypeRollouts::open(const std::string& name, Type& type, management::Check& 
     return;
   }
   if (!type.refusal.empty()) return;
-  const Result<lanes::TypePolicy> policy = options_.lanes->policy_of(loaded);
+  const Result<engine::TypePolicy> policy = options_.lanes->policy_of(loaded);
   if (!policy) return refuse(type, policy.error());
   if (const Result<void> admitted = admit_to_journal(loaded); !admitted) {
     if (admitted.error().code != ErrorCode::unavailable) return refuse(type, admitted.error());
@@ -267,7 +267,7 @@ void TypeRollouts::open(const std::string& name, Type& type, management::Check& 
       *config_, name, agreed.empty() ? kafka::partitioners.front().name : std::string_view(agreed));
   if (!std::exchange(holds_workers_, true)) options_.lanes->hold_workers();
   type.open = options_.lanes->open_type(
-      type.wanted, {lanes::Placement::of(shard_count_of(loaded), function).value(), function},
+      type.wanted, {engine::Placement::of(shard_count_of(loaded), function).value(), function},
       policy.value());
   options_.types->add(type.open);
 }
@@ -306,14 +306,14 @@ void TypeRollouts::give(Type& type) const {
 }
 
 // Returns nullopt while the sources are looking at their topics.
-std::optional<Result<lanes::TypeLayout>> TypeRollouts::next_layout(const Type& type) const {
-  const lanes::OpenType& open = *type.open;
+std::optional<Result<engine::TypeLayout>> TypeRollouts::next_layout(const Type& type) const {
+  const engine::OpenType& open = *type.open;
   const std::string& name = open.name;
   const bool is_fed = has_source(*config_, name) && options_.sources != nullptr;
   const bool stays_durable = open.durability != config::Durability::none &&
                              durability_of(*config_, name) != config::Durability::none;
   if (stays_durable || (is_fed && open.definition == config_->definition_of(name)))
-    return lanes::TypeLayout{open.placement, open.partitioner};
+    return engine::TypeLayout{open.placement, open.partitioner};
   if (is_fed) {
     return options_.sources->next_layout(
         name, {config_->definition_of(name),
@@ -325,7 +325,7 @@ std::optional<Result<lanes::TypeLayout>> TypeRollouts::next_layout(const Type& t
       *config_, name,
       spec.partitioner.empty() ? kafka::partitioners.front().name : std::string_view(spec.partitioner));
   const std::uint32_t shard_count = spec.shard_count.value_or(shards_without_source(*config_, name));
-  return lanes::TypeLayout{lanes::Placement::of(shard_count, function).value(), function};
+  return engine::TypeLayout{engine::Placement::of(shard_count, function).value(), function};
 }
 
 // Everything that can fail or take long comes before the shards close, so the type runs until then.
@@ -337,7 +337,7 @@ void TypeRollouts::prepare_reopen(const std::string& name, Type& type, managemen
   // The settings of a removed module's types are gone before the module is unloaded.
   if (has_module(*type.config, type.module) && !has_module(*config_, type.module)) return;
   const modules::EntityType& newest = *type.wanted.newest();
-  const Result<lanes::TypePolicy> policy = options_.lanes->policy_of(newest);
+  const Result<engine::TypePolicy> policy = options_.lanes->policy_of(newest);
   if (!policy) return refuse(type, policy.error());
   if (const modules::Rollout& wanted = type.wanted; wanted.new_type) {
     const bool old_fits = check_fit(*config_, *wanted.old_type).has_value();
@@ -429,7 +429,7 @@ management::Check TypeRollouts::check() const {
   return issues_;
 }
 
-std::vector<std::uint32_t> TypeRollouts::shards_here(const lanes::OpenType& type) const {
+std::vector<std::uint32_t> TypeRollouts::shards_here(const engine::OpenType& type) const {
   std::vector<std::uint32_t> shards;
   if (!options_.sharding) {
     shards.resize(type.shard_count);
@@ -446,8 +446,8 @@ std::vector<std::uint32_t> TypeRollouts::shards_here(const lanes::OpenType& type
 
 // Requires: `type` is the last element of `progress.types`.
 void TypeRollouts::add_open_type(const Type& type, const modules::Generation* newer,
-                                 deployment::Progress& progress, lanes::Evidence& evidence) const {
-  const lanes::RolloutProgress lanes = type.open->rollout->progress();
+                                 deployment::Progress& progress, engine::Evidence& evidence) const {
+  const engine::RolloutProgress lanes = type.open->rollout->progress();
   progress.is_applied = progress.is_applied && type.is_given && lanes.is_applied;
   deployment::TypeProgress& shown = progress.types.back();
   shown.shard_count = type.open->shard_count;
@@ -465,7 +465,7 @@ void TypeRollouts::add_open_type(const Type& type, const modules::Generation* ne
     if (!type.open->is_local) shown.finished_shards.push_back(shard.value);
   }
   progress.stuck_count += lanes.stuck_count;
-  for (const lanes::RolloutProgress::Stuck& stuck : lanes.stuck) {
+  for (const engine::RolloutProgress::Stuck& stuck : lanes.stuck) {
     if (progress.stuck.size() < ModuleOverview::stuck_listed_max)
       progress.stuck.push_back({shown.name, stuck.id, stuck.reason});
   }
@@ -474,7 +474,7 @@ void TypeRollouts::add_open_type(const Type& type, const modules::Generation* ne
 void TypeRollouts::add_progress(const std::string& module, const modules::Generation* newer,
                                 deployment::Progress& progress) const {
   progress.is_applied = true;
-  lanes::Evidence sum;
+  engine::Evidence sum;
   for (const auto& [name, type] : types_) {
     if (type.module != module) continue;
     if (!type.wanted.old_type) {

@@ -31,15 +31,15 @@ namespace shoal::control {
 
 // A host identifies a type by its name and by its log, and keeps both until it restarts. Fails with `refused`
 // if `config` would give either to another type.
-Result<void> check_not_renamed(const lanes::LaneGroup& lanes, const config::Config& config,
+Result<void> check_not_renamed(const engine::LaneGroup& lanes, const config::Config& config,
                                const std::string& type);
 
 class TypeRollouts {
  public:
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
-    lanes::TypeDirectory* types = nullptr;
+    engine::LaneGroup* lanes = nullptr;
+    engine::TypeDirectory* types = nullptr;
     sources::SourceController* sources = nullptr;  // null without Kafka
     sources::ViewOfSharding sharding = {};
   };
@@ -85,8 +85,8 @@ class TypeRollouts {
   // A definition with which a type can be reopened.
   struct Definition {
     Snapshot config;
-    lanes::TypePolicy policy;
-    lanes::TypeLayout layout;
+    engine::TypePolicy policy;
+    engine::TypeLayout layout;
   };
   // The settings for which a type's last generation was loaded.
   struct Purpose {
@@ -97,7 +97,7 @@ class TypeRollouts {
   struct Type {
     std::string module;
     modules::Rollout wanted;
-    std::shared_ptr<const lanes::OpenType> open{};
+    std::shared_ptr<const engine::OpenType> open{};
     Snapshot config{};     // the last configuration with the definition that the type runs, or will open with
     bool is_given = true;  // false until the rollout `wanted` has been passed on
     bool is_outdated = false;  // the type has to be reopened
@@ -116,16 +116,16 @@ class TypeRollouts {
   bool may_switch(const Type& type, const config::Config& running) const;
   void give(Type& type) const;
   void prepare_reopen(const std::string& name, Type& type, management::Check& issues);
-  std::optional<Result<lanes::TypeLayout>> next_layout(const Type& type) const;
+  std::optional<Result<engine::TypeLayout>> next_layout(const Type& type) const;
   void reopen(Type& type);
   std::uint32_t shard_count_of(const modules::EntityType& type) const;
   bool is_needed(const Type& type) const;
   bool lacks_role(const modules::EntityType& type) const;
   bool is_admitted_late(const modules::EntityType& type) const;
   bool awaits_spec(const modules::EntityType& type) const;
-  std::vector<std::uint32_t> shards_here(const lanes::OpenType& type) const;
+  std::vector<std::uint32_t> shards_here(const engine::OpenType& type) const;
   void add_open_type(const Type& type, const modules::Generation* newer, deployment::Progress& progress,
-                     lanes::Evidence& evidence) const;
+                     engine::Evidence& evidence) const;
 
   Options options_;
   Snapshot config_ = options_.config->get();  // the configuration that the types follow

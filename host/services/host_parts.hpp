@@ -22,7 +22,7 @@ struct HostParts {
   // Runs `work` on the lane of the entity's shard, like LaneGroup::on_shard. `fail` also gets the errors of
   // ShardDirectory::locate. [any-thread]
   void on_entity(const management::EntityPath& entity, const std::function<void(Error)>& fail,
-                 lanes::LaneGroup::ShardTask work) const {
+                 engine::LaneGroup::ShardTask work) const {
     const auto found = shards.locate(entity);
     if (!found) return fail(found.error());
     lanes.on_shard(*found.value().type, found.value().shard, fail, std::move(work));
@@ -31,12 +31,12 @@ struct HostParts {
 
   const config::CurrentConfig& config;
   ControlLoop& control;
-  lanes::LaneGroup& lanes;
-  lanes::TypeDirectory& types;
+  engine::LaneGroup& lanes;
+  engine::TypeDirectory& types;
   const ModuleLoading& loading;
   sources::SourceController* sources;  // null without Kafka
   const sources::CurrentOutputs& outputs;
-  const lanes::DeadLetterLog& dead_letters;
+  const engine::DeadLetterLog& dead_letters;
   journal::StateStore* store;                     // null if states stay in memory
   const host_sharding::ShardingThread* sharding;  // null on a standalone host
   ShardDirectory::UseStrategy use_strategy;

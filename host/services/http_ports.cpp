@@ -106,7 +106,7 @@ management::ServerOptions HttpPorts::ingress_options(std::uint64_t memory_limit_
 }
 
 // The ingress starts first, so that every status includes it.
-Result<void> HttpPorts::start(const management::RouteTable& routes, const lanes::TypeDirectory& types,
+Result<void> HttpPorts::start(const management::RouteTable& routes, const engine::TypeDirectory& types,
                               std::uint64_t memory_limit_bytes) {
   poll(Clock::now());
   if (memory_limit_bytes == 0) memory_limit_bytes = UINT64_MAX;

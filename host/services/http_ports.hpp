@@ -32,7 +32,7 @@ class HttpPorts {
   Result<void> check_addresses() const;
   // `routes` and `types` must stay valid until `stop`. A memory limit of 0 means that there is none.
   // Requires: `read_credentials` has succeeded.
-  Result<void> start(const management::RouteTable& routes, const lanes::TypeDirectory& types,
+  Result<void> start(const management::RouteTable& routes, const engine::TypeDirectory& types,
                      std::uint64_t memory_limit_bytes);
   void poll(Clock::time_point now);
   void stop();

@@ -57,7 +57,7 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
   protocol.host = fmt::format("{}-{:016x}", config.node.name, options_.host_number);
   protocol.lane_count = lane_count_;
   protocol.interval_ns =
-      std::max(config.kafka.transaction_interval_ms, config.node.latency_ms) * lanes::ns_per_ms;
+      std::max(config.kafka.transaction_interval_ms, config.node.latency_ms) * engine::ns_per_ms;
   // A lane keeps running turns while one half of its backlog is being committed.
   protocol.transaction_bytes = std::min(protocol.transaction_bytes, budget.uncommitted_bytes() / 2);
   protocol.wake_lane = [lane = options_.lane](LaneIndex index) { lane(index).waker()(); };
@@ -65,13 +65,13 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
   transactions_.emplace(std::move(options));
 }
 
-void Outputs::give(lanes::LaneOptions& lane) {
+void Outputs::give(engine::LaneOptions& lane) {
   if (!producer_) return;
   lane.producer = producer_.get();
   if (transactions_) lane.transactions = &*transactions_;
   lane.on_logged_topic = [this](std::string topic) {
     const std::lock_guard lock(mutex_);
-    if (logged_topics_.size() < lanes::output_indexes) logged_topics_.insert(std::move(topic));
+    if (logged_topics_.size() < engine::output_indexes) logged_topics_.insert(std::move(topic));
   };
 }
 
@@ -93,10 +93,11 @@ Result<void> Outputs::follow(const config::Config& next, const SinkWriters& writ
   SHOAL_TRY(topics, topics_of(next));
   if (!producer_) return success();
   if (!next.sources.empty() || !topics.topics.empty()) SHOAL_TRYV(producer_->connect());
-  lanes::SinkFormats formats;
+  engine::SinkFormats formats;
   for (const config::Sink& sink : next.sinks) {
-    lanes::SinkFormat format = writers.format_of(sink);
-    if (format != lanes::SinkFormat{}) formats.emplace(*topics.names.find_sink(sink.name), std::move(format));
+    engine::SinkFormat format = writers.format_of(sink);
+    if (format != engine::SinkFormat{})
+      formats.emplace(*topics.names.find_sink(sink.name), std::move(format));
   }
   SHOAL_TRYV(publish(std::move(topics), std::move(formats)));
   if (transactions_ && uses_transactions(next)) transactions_->activate();
@@ -104,9 +105,9 @@ Result<void> Outputs::follow(const config::Config& next, const SinkWriters& writ
 }
 
 // The other threads get the outputs before the lanes, which may pass an index on to them at once.
-Result<void> Outputs::publish(sources::OutputTopics next, lanes::SinkFormats formats) {
-  auto table = std::make_shared<lanes::OutputTable>(lanes::OutputTable{next.names, {}, next.routes});
-  for (lanes::OutputIndex output = 0; output < next.topics.size(); ++output) {
+Result<void> Outputs::publish(sources::OutputTopics next, engine::SinkFormats formats) {
+  auto table = std::make_shared<engine::OutputTable>(engine::OutputTable{next.names, {}, next.routes});
+  for (engine::OutputIndex output = 0; output < next.topics.size(); ++output) {
     const kafka::Producer::TopicOptions options{
         .always_compresses = next.dead_letters.contains(next.topics[output]),
         .is_lazy = next.lazy.contains(output)};
@@ -117,7 +118,7 @@ Result<void> Outputs::publish(sources::OutputTopics next, lanes::SinkFormats for
   formats_ = std::move(formats);
   current_->set(std::move(next));
   for (std::uint32_t index = 0; index < lane_count_; ++index)
-    options_.lane(LaneIndex{index}).put([table](lanes::Lane& lane) { lane.follow_outputs(*table); });
+    options_.lane(LaneIndex{index}).put([table](engine::Lane& lane) { lane.follow_outputs(*table); });
   return success();
 }
 
@@ -142,7 +143,7 @@ void Outputs::add_logged_topics() {
   if (topics.empty()) return;
   sources::OutputTopics next = *current_->get();
   for (const std::string& topic : topics) {
-    if (next.topics.size() < lanes::output_indexes && config::topic_problem(topic).empty())
+    if (next.topics.size() < engine::output_indexes && config::topic_problem(topic).empty())
       add_dead_letter_topic(next, topic);
   }
   Result<void> added = producer_->connect();

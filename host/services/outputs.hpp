@@ -25,7 +25,7 @@
 #include "host/transactions/output_audit.hpp"
 #include "host/transactions/transaction_thread.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 class Lane;
 }
 
@@ -37,14 +37,14 @@ class Outputs {
     std::uint64_t host_number = 0;
     std::uint64_t memory_limit_bytes = 0;
     // Returns a lane, on any thread. It is first called after the lanes have been created.
-    std::function<lanes::Lane&(LaneIndex)> lane;
+    std::function<engine::Lane&(LaneIndex)> lane;
   };
 
   // Uses only the host's settings. There are no outputs until `follow` is called.
   static Result<std::unique_ptr<Outputs>> create(const config::Config& config, Options options);
 
   // Connects a lane that is about to be created.
-  void give(lanes::LaneOptions& lane);
+  void give(engine::LaneOptions& lane);
   // Fails with bad_config if this host cannot follow `next`, because of its topics or the memory limit.
   Result<void> check(const config::Config& next) const;
   // Any command that a lane gets afterwards finds the new outputs. If the topics are refused, or the Kafka
@@ -61,14 +61,14 @@ class Outputs {
   // Null without Kafka.
   kafka::Producer* producer() const { return producer_.get(); }
   const sources::CurrentOutputs& current() const { return *current_; }
-  const lanes::SinkFormats& formats() const { return formats_; }
+  const engine::SinkFormats& formats() const { return formats_; }
 
  private:
   Outputs(Options options, std::uint32_t lane_count)
       : options_(std::move(options)), lane_count_(lane_count) {}
   void make_transactions(const config::Config& config, const config::MemoryBudget& budget);
   Result<sources::OutputTopics> topics_of(const config::Config& next) const;
-  Result<void> publish(sources::OutputTopics next, lanes::SinkFormats formats);
+  Result<void> publish(sources::OutputTopics next, engine::SinkFormats formats);
   void audit(std::chrono::steady_clock::time_point now);
   void add_logged_topics();
 
@@ -78,7 +78,7 @@ class Outputs {
   const std::shared_ptr<sources::CurrentOutputs> current_ = std::make_shared<sources::CurrentOutputs>();
   std::mutex mutex_;                     // guards `logged_topics_`
   std::set<std::string> logged_topics_;  // that the lanes have asked for since the last poll
-  lanes::SinkFormats formats_;
+  engine::SinkFormats formats_;
   std::unique_ptr<kafka::Producer> producer_;
   std::optional<transactions::TransactionThread> transactions_;  // empty without Kafka or a journal
   const std::shared_ptr<transactions::OutputAudit> audit_ = std::make_shared<transactions::OutputAudit>();

@@ -73,7 +73,7 @@ std::vector<management::TypeStandbys> standbys_here(const ShardingView& view) {
 }
 
 Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::string& id) {
-  const lanes::IdFormat ids(detail::ShardFunction::parse(type.partitioner));
+  const engine::IdFormat ids(detail::ShardFunction::parse(type.partitioner));
   if (!ids.accepts(id, type.shards)) return ids.refusal(type.name, type.shards);
   if (const auto shard = detail::shard_of(id, type.shards, type.partitioner)) return *shard;
   return error(ErrorCode::unavailable, "this host does not know partitioner {} of type {}: ask another host",
@@ -108,7 +108,7 @@ void sort_shards(std::vector<Shard>& shards) {
 }  // namespace
 
 Result<void> check_entity_id(const std::string& id, const std::string& type,
-                             const lanes::Placement& placement) {
+                             const engine::Placement& placement) {
   if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
     return error(ErrorCode::invalid_argument, "an entity id must have 1 to 1024 bytes, but this one has {}",
                  id.size());
@@ -138,7 +138,7 @@ Result<management::ClusterApi*> ShardDirectory::cluster() const {
   return management::runs_alone();
 }
 
-Result<std::shared_ptr<const lanes::OpenType>> ShardDirectory::find_open(const std::string& type) const {
+Result<std::shared_ptr<const engine::OpenType>> ShardDirectory::find_open(const std::string& type) const {
   if (auto open = options_.types->find(type); open && !options_.lanes->has_closed(*open)) return open;
   return why_not_open(type);
 }
@@ -230,7 +230,7 @@ Result<void> ShardDirectory::check_runs(const std::string& type) const {
   return runs_nowhere(type, of->homes.front().text);
 }
 
-std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
+std::vector<std::shared_ptr<const engine::OpenType>> ShardDirectory::open_types(
     const std::string& type) const {
   auto types = options_.types->all();
   std::erase_if(types, [&](const auto& open) {
@@ -239,7 +239,7 @@ std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
   return types;
 }
 
-std::uint32_t ShardDirectory::open_here(const lanes::OpenType& type) const {
+std::uint32_t ShardDirectory::open_here(const engine::OpenType& type) const {
   if (!options_.config->get()->cluster.is_on() || type.is_local) return type.shard_count;
   const auto now = view();
   if (!now) return 0;
@@ -274,7 +274,7 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
     }
   }
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-    const lanes::RemoteCounters& remote = options_.lanes->lane(LaneIndex{lane}).counters().remote;
+    const engine::RemoteCounters& remote = options_.lanes->lane(LaneIndex{lane}).counters().remote;
     status.sent_total += remote.sent.load(std::memory_order_relaxed);
     status.received_total += remote.received.load(std::memory_order_relaxed);
     status.held_total += remote.held.load(std::memory_order_relaxed);
@@ -318,10 +318,10 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
 }
 
 void ShardDirectory::shards_here(const std::string& type, management::Callback<std::vector<ShardHere>> done) {
-  const auto read = [types = open_types(type)](lanes::Lane& lane) {
+  const auto read = [types = open_types(type)](engine::Lane& lane) {
     std::vector<ShardHere> found;
     for (const auto& open : types) {
-      lane.for_each_shard(open->number, [&](const lanes::Shard& shard) {
+      lane.for_each_shard(open->number, [&](const engine::Shard& shard) {
         found.push_back(
             {open->name, shard.id().value, shard.is_open() ? "open" : "opening", 0, shard.entity_count()});
       });

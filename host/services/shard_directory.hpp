@@ -30,7 +30,7 @@ inline constexpr const char* joins_later =
 
 // Fails if no entity of the type can have this id.
 Result<void> check_entity_id(const std::string& id, const std::string& type,
-                             const lanes::Placement& placement);
+                             const engine::Placement& placement);
 // Converts an issue of the cluster's sharding, which fails the check `sharding` unless it is a warning.
 management::HealthIssue api_issue(const sharding::HealthIssue& issue);
 
@@ -43,8 +43,8 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
 
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
     IssueLog* issues = nullptr;
@@ -52,7 +52,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   };
 
   struct Located {
-    std::shared_ptr<const lanes::OpenType> type;
+    std::shared_ptr<const engine::OpenType> type;
     ShardId shard;
   };
 
@@ -73,7 +73,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   std::shared_ptr<const host_sharding::ShardingView> view() const;
 
   // Fails with `why_not_open` unless this host runs the type.
-  Result<std::shared_ptr<const lanes::OpenType>> find_open(const std::string& type) const;
+  Result<std::shared_ptr<const engine::OpenType>> find_open(const std::string& type) const;
   // Fails like `find_open` and `check_entity_id`. The shard need not be on this host.
   Result<Located> locate(const management::EntityPath& entity) const;
   // Returns the reason why this host runs no shards of the type.
@@ -83,7 +83,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // has seen the type run on other members.
   Result<void> check_runs(const std::string& type) const;
   // Returns how many of the type's shards are open on this host.
-  std::uint32_t open_here(const lanes::OpenType& type) const;
+  std::uint32_t open_here(const engine::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;
 
   Result<management::ShardTable> table(const std::string& type) override;
@@ -110,7 +110,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
 
  private:
   // An empty `type` selects all types.
-  std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
+  std::vector<std::shared_ptr<const engine::OpenType>> open_types(const std::string& type) const;
   bool is_withdrawn(const std::string& type) const;
   bool is_local(const std::string& type) const;
   Error runs_nowhere(const std::string& type, std::string reason) const;

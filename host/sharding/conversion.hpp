@@ -17,10 +17,10 @@ inline sharding::Decision to_sharding(journal::Decision decision) {
 }
 inline journal::Decision to_lanes(sharding::Decision decision) { return {decision.epoch, decision.number}; }
 
-inline sharding::TypeSpec spec_of(const lanes::OpenType& type) {
-  const auto durability = type.durability == lanes::Durability::none    ? sharding::Durability::none
-                          : type.durability == lanes::Durability::state ? sharding::Durability::state
-                                                                        : sharding::Durability::events;
+inline sharding::TypeSpec spec_of(const engine::OpenType& type) {
+  const auto durability = type.durability == engine::Durability::none    ? sharding::Durability::none
+                          : type.durability == engine::Durability::state ? sharding::Durability::state
+                                                                         : sharding::Durability::events;
   return {type.name, type.shard_count, durability, type.partitioner, type.definition};
 }
 

@@ -12,7 +12,7 @@ using sharding::Stall;
 sharding::Waits LaneWaits::sample(const sharding::Region& region, std::int64_t now_ms) {
   sharding::Waits waits;
   for (std::uint32_t index = 0; index < lanes_.count(); ++index) {
-    const lanes::Lane& lane = lanes_.lane(LaneIndex{index});
+    const engine::Lane& lane = lanes_.lane(LaneIndex{index});
     const Thread& thread = follow(lane.turn_watch(), lane.counters().ticks, now_ms);
     waits.lane_ms = std::max(waits.lane_ms, now_ms - thread.since_ms);
   }
@@ -33,10 +33,10 @@ sharding::Waits LaneWaits::sample(const sharding::Region& region, std::int64_t n
   return waits;
 }
 
-const LaneWaits::Thread& LaneWaits::follow(const lanes::TurnWatch& watch, std::uint64_t ticks,
+const LaneWaits::Thread& LaneWaits::follow(const engine::TurnWatch& watch, std::uint64_t ticks,
                                            std::int64_t now_ms) {
   Thread& thread = threads_[&watch];
-  const std::optional<lanes::TurnWatch::Snapshot> turn = watch.current();
+  const std::optional<engine::TurnWatch::Snapshot> turn = watch.current();
   const std::pair progress(ticks, turn ? turn->turn : 0);
   if (thread.progress == progress) return thread;
   thread = {progress, now_ms, std::nullopt};
@@ -45,7 +45,7 @@ const LaneWaits::Thread& LaneWaits::follow(const lanes::TurnWatch& watch, std::u
 }
 
 // Returns for how long every thread of the pool has been in its current turn.
-std::int64_t LaneWaits::hung_ms(const lanes::BlockingPool& pool, std::int64_t now_ms) {
+std::int64_t LaneWaits::hung_ms(const engine::BlockingPool& pool, std::int64_t now_ms) {
   std::int64_t shortest_ms = sharding::never_ms;
   for (std::uint32_t index = 0; index < pool.threads(); ++index) {
     const Thread& thread = follow(pool.watch(index), 0, now_ms);
@@ -55,7 +55,7 @@ std::int64_t LaneWaits::hung_ms(const lanes::BlockingPool& pool, std::int64_t no
 }
 
 // Requires: `hung_ms` has followed the pool's threads.
-std::int64_t LaneWaits::oldest_turn_ms(const lanes::BlockingPool& pool, sharding::ShardKey key) const {
+std::int64_t LaneWaits::oldest_turn_ms(const engine::BlockingPool& pool, sharding::ShardKey key) const {
   std::int64_t oldest_ms = sharding::never_ms;
   for (std::uint32_t index = 0; index < pool.threads(); ++index) {
     const Thread& thread = threads_.at(&pool.watch(index));
@@ -64,19 +64,19 @@ std::int64_t LaneWaits::oldest_turn_ms(const lanes::BlockingPool& pool, sharding
   return oldest_ms;
 }
 
-sharding::Waits::Shard LaneWaits::wait_of(const lanes::OpenType& type, sharding::ShardKey key,
+sharding::Waits::Shard LaneWaits::wait_of(const engine::OpenType& type, sharding::ShardKey key,
                                           std::int64_t now_ms) const {
   const Thread& lane = threads_.at(&lanes_.lane(type.placement->lane_of(key.shard)).turn_watch());
   if (const std::int64_t lane_ms = now_ms - lane.since_ms; lane_ms > 0) {
     if (!lane.running) return {Stall::lane, lane_ms};
     if (lane.running == key) return {Stall::own, lane_ms};
   }
-  using For = lanes::ShardWait::For;
-  const lanes::ShardWait wait = (*type.loads)[key.shard.value].wait.load(std::memory_order_relaxed);
+  using For = engine::ShardWait::For;
+  const engine::ShardWait wait = (*type.loads)[key.shard.value].wait.load(std::memory_order_relaxed);
   const Stall stall = wait.what == For::storage   ? Stall::journal
                       : wait.what == For::records ? Stall::source
                                                   : Stall::own;
-  return {stall, wait.ticks * lanes::tick_interval.count()};
+  return {stall, wait.ticks * engine::tick_interval.count()};
 }
 
 }  // namespace shoal::host_sharding

@@ -16,7 +16,7 @@ namespace shoal::host_sharding {
 
 class LaneWaits {
  public:
-  explicit LaneWaits(const lanes::LaneGroup& lanes) : lanes_(lanes) {}
+  explicit LaneWaits(const engine::LaneGroup& lanes) : lanes_(lanes) {}
 
   // Returns the longest time for which any lane has been hung, and what each waiting shard of `region` (this
   // host's shards) waits for, and for how long. Call this periodically: a thread's hang is measured from the
@@ -31,14 +31,14 @@ class LaneWaits {
     std::optional<sharding::ShardKey> running;  // the shard whose turn it is in
   };
 
-  const Thread& follow(const lanes::TurnWatch& watch, std::uint64_t ticks, std::int64_t now_ms);
-  std::int64_t hung_ms(const lanes::BlockingPool& pool, std::int64_t now_ms);
-  std::int64_t oldest_turn_ms(const lanes::BlockingPool& pool, sharding::ShardKey key) const;
-  sharding::Waits::Shard wait_of(const lanes::OpenType& type, sharding::ShardKey key,
+  const Thread& follow(const engine::TurnWatch& watch, std::uint64_t ticks, std::int64_t now_ms);
+  std::int64_t hung_ms(const engine::BlockingPool& pool, std::int64_t now_ms);
+  std::int64_t oldest_turn_ms(const engine::BlockingPool& pool, sharding::ShardKey key) const;
+  sharding::Waits::Shard wait_of(const engine::OpenType& type, sharding::ShardKey key,
                                  std::int64_t now_ms) const;
 
-  const lanes::LaneGroup& lanes_;
-  std::map<const lanes::TurnWatch*, Thread> threads_;
+  const engine::LaneGroup& lanes_;
+  std::map<const engine::TurnWatch*, Thread> threads_;
 };
 
 }  // namespace shoal::host_sharding

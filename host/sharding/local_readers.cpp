@@ -5,7 +5,7 @@
 
 namespace shoal::host_sharding {
 
-std::shared_ptr<const lanes::OpenType> LocalReaders::type_of(sharding::ShardKey key) const {
+std::shared_ptr<const engine::OpenType> LocalReaders::type_of(sharding::ShardKey key) const {
   if (table_.find(key) == nullptr) return nullptr;
   return types_.find(key.type, table_.find(key.type)->spec);
 }
@@ -21,9 +21,9 @@ void LocalReaders::carry_out(const sharding::ReaderCommand& command) {
 }
 
 sharding::ReaderProgress LocalReaders::progress_of(sharding::ShardKey key) {
-  using State = lanes::ReadAheadProgress::State;
+  using State = engine::ReadAheadProgress::State;
   const auto type = type_of(key);
-  std::optional<lanes::ReadAheadProgress> progress;
+  std::optional<engine::ReadAheadProgress> progress;
   if (type) progress = lanes_.read_ahead_progress(*type, key.shard);
   if (!progress) {
     if (type && lanes_.read_ahead(*type, key.shard)) return {};

@@ -15,7 +15,7 @@ namespace shoal::host_sharding {
 class LocalReaders {
  public:
   // All arguments must outlive this object.
-  LocalReaders(lanes::LaneGroup& lanes, const OfferedTypes& types, const sharding::HomeTable& table)
+  LocalReaders(engine::LaneGroup& lanes, const OfferedTypes& types, const sharding::HomeTable& table)
       : lanes_(lanes), types_(types), table_(table) {}
 
   void carry_out(const sharding::ReaderCommand& command);
@@ -24,9 +24,9 @@ class LocalReaders {
 
  private:
   // Returns null unless the lanes have the type with the table's spec.
-  std::shared_ptr<const lanes::OpenType> type_of(sharding::ShardKey key) const;
+  std::shared_ptr<const engine::OpenType> type_of(sharding::ShardKey key) const;
 
-  lanes::LaneGroup& lanes_;
+  engine::LaneGroup& lanes_;
   const OfferedTypes& types_;
   const sharding::HomeTable& table_;
 };

@@ -7,7 +7,7 @@
 
 namespace shoal::host_sharding {
 
-bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command) {
+bool LocalShards::open(std::shared_ptr<const engine::OpenType> type, const sharding::ShardCommand& command) {
   const std::uint32_t module_version = type->rollout->current()->state_version_max();
   if (!lanes_.open_shard(*type, command.key.shard,
                          {to_lanes(command.decision), command.handover, command.state_version}))
@@ -58,7 +58,7 @@ void LocalShards::answer(sharding::Region& region, std::int64_t now_ms) {
     if (auto* closed = std::get_if<Closed>(&each)) {
       take(std::move(*closed), region, now_ms);
     } else {
-      take(std::get<lanes::ShardEvent>(each), region);
+      take(std::get<engine::ShardEvent>(each), region);
     }
   }
 }
@@ -67,30 +67,30 @@ std::vector<sharding::Measures::Shard> LocalShards::measures() const {
   std::vector<sharding::Measures::Shard> all;
   all.reserve(shards_.size());
   for (const auto& [key, local] : shards_) {
-    const lanes::ShardLoad& load = (*local.type->loads)[key.shard.value];
+    const engine::ShardLoad& load = (*local.type->loads)[key.shard.value];
     all.push_back({key, load.work_ns, load.memory_bytes, load.log_bytes});
   }
   return all;
 }
 
-void LocalShards::take(const lanes::ShardEvent& event, sharding::Region& region) {
+void LocalShards::take(const engine::ShardEvent& event, sharding::Region& region) {
   const sharding::ShardKey key{to_sharding(event.type), event.shard};
   const auto found = shards_.find(key);
   if (found == shards_.end()) return;
   Local& local = found->second;
   switch (event.kind) {
-    case lanes::ShardEvent::Kind::opened:
+    case engine::ShardEvent::Kind::opened:
       local.is_open = true;
       if (!local.is_closing) region.opened(key);
       break;
-    case lanes::ShardEvent::Kind::taken:
+    case engine::ShardEvent::Kind::taken:
       if (event.standing) local.standing = to_sharding(*event.standing);
       begin_close(key, local, {});
       break;
-    case lanes::ShardEvent::Kind::broken:
+    case engine::ShardEvent::Kind::broken:
       has_broken_journal_ = true;
       break;
-    case lanes::ShardEvent::Kind::state_version:
+    case engine::ShardEvent::Kind::state_version:
       region.found_state_version(key, event.state_version);
       if (!may_open_with(local, event.state_version)) begin_close(key, local, {});
       break;

@@ -32,14 +32,14 @@ class LocalShards {
  public:
   // A closing shard has `close_limit` to finish its in-flight Kafka records. The lanes call `wake` when there
   // is a result.
-  LocalShards(lanes::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
+  LocalShards(engine::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
   // Returns false if the type has been withdrawn, which means that this host no longer opens its shards. In
   // that case, the region receives no result.
-  bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command);
+  bool open(std::shared_ptr<const engine::OpenType> type, const sharding::ShardCommand& command);
   void close(sharding::ShardKey key);
-  void on_shard_event(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
+  void on_shard_event(const engine::ShardEvent& event) { put(event); }  // [any-thread]
   // Passes all buffered results to the region.
   void answer(sharding::Region& region, std::int64_t now_ms);
   // Returns the load that each shard last published, without waiting for the lanes.
@@ -53,9 +53,9 @@ class LocalShards {
     // The encoded Kafka offsets at which the shard stopped, for its next host.
     std::string handover;
   };
-  using Answer = std::variant<lanes::ShardEvent, Closed>;
+  using Answer = std::variant<engine::ShardEvent, Closed>;
   struct Local {
-    std::shared_ptr<const lanes::OpenType> type;
+    std::shared_ptr<const engine::OpenType> type;
     std::uint32_t commanded_version = 0;  // the command's state version, which is always allowed
     std::uint32_t module_version = 0;     // the highest state version that the module could read at `open`
     bool is_open = false;
@@ -67,11 +67,11 @@ class LocalShards {
 
   static bool may_open_with(const Local& local, std::uint32_t state_version);
   void put(Answer answer);
-  void take(const lanes::ShardEvent& event, sharding::Region& region);
+  void take(const engine::ShardEvent& event, sharding::Region& region);
   void take(Closed closed, sharding::Region& region, std::int64_t now_ms);
   void begin_close(sharding::ShardKey key, Local& local, std::chrono::milliseconds limit);
 
-  lanes::LaneGroup& lanes_;
+  engine::LaneGroup& lanes_;
   const std::chrono::milliseconds close_limit_;
   const std::function<void()> wake_;
   std::map<sharding::ShardKey, Local> shards_;

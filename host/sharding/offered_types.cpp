@@ -10,7 +10,7 @@
 
 namespace shoal::host_sharding {
 
-bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding) {
+bool OfferedTypes::offer(const engine::LaneGroup& lanes, sharding::Sharding& sharding) {
   bool has_new_type = false;
   std::vector<sharding::Offer> wanted;
   sharding::Region::Followed followed;
@@ -28,7 +28,7 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     for (const ShardId shard : shards) wanted.back().assign(shard);
     wanted.back().standbys = settings.standbys;
     wanted.back().wanted_definition = lanes.wanted_definition(*type);
-    wanted.back().is_suspended = lanes.suspension_of(*type) == lanes::Suspension::on_member;
+    wanted.back().is_suspended = lanes.suspension_of(*type) == engine::Suspension::on_member;
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));
@@ -36,7 +36,7 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
   return has_new_type;
 }
 
-void OfferedTypes::allow_reopens(lanes::LaneGroup& lanes, const sharding::Sharding& sharding) const {
+void OfferedTypes::allow_reopens(engine::LaneGroup& lanes, const sharding::Sharding& sharding) const {
   for (const auto& [number, type] : types_) {
     const std::uint64_t definition = lanes.wanted_definition(*type);
     if (!type->is_local && definition != type->definition && sharding.may_reopen(number, definition))
@@ -63,13 +63,13 @@ void OfferedTypes::replace_offers(std::vector<sharding::Offer> wanted, sharding:
   SHOAL_ASSERT(offered.has_value());
 }
 
-std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type) const {
+std::shared_ptr<const engine::OpenType> OfferedTypes::find(sharding::TypeNumber type) const {
   const auto found = types_.find(type);
   return found == types_.end() ? nullptr : found->second;
 }
 
-std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type,
-                                                          const sharding::TypeSpec& spec) const {
+std::shared_ptr<const engine::OpenType> OfferedTypes::find(sharding::TypeNumber type,
+                                                           const sharding::TypeSpec& spec) const {
   const auto found = types_.find(type);
   return found == types_.end() || spec_of(*found->second) != spec ? nullptr : found->second;
 }

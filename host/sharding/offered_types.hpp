@@ -37,15 +37,15 @@ class OfferedTypes {
   //
   // This function also records, in `sharding.region()`, which deployment (numbered rollout of a module) this
   // host runs for each type. While the cluster has a later deployment, no shard of that type opens here.
-  bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
+  bool offer(const engine::LaneGroup& lanes, sharding::Sharding& sharding);
   // Lets the lanes replace each type that waits for a reopen and no longer runs here. Requires: the commands
   // of the last step of `sharding` have been carried out.
-  void allow_reopens(lanes::LaneGroup& lanes, const sharding::Sharding& sharding) const;
+  void allow_reopens(engine::LaneGroup& lanes, const sharding::Sharding& sharding) const;
   // Returns null if the lanes don't have the type.
-  std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type) const;
+  std::shared_ptr<const engine::OpenType> find(sharding::TypeNumber type) const;
   // Returns null if the lanes don't have the type with this spec.
-  std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
-                                              const sharding::TypeSpec& spec) const;
+  std::shared_ptr<const engine::OpenType> find(sharding::TypeNumber type,
+                                               const sharding::TypeSpec& spec) const;
   // True if the lanes have the type with another shard count, durability or partitioner. The lanes must then
   // ignore the cluster's shard assignments for that type.
   bool differs(sharding::TypeNumber type, const sharding::TypeSpec& spec) const;
@@ -56,7 +56,7 @@ class OfferedTypes {
   void replace_offers(std::vector<sharding::Offer> wanted, sharding::Sharding& sharding);
 
   SettingsByType settings_;
-  std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
+  std::map<sharding::TypeNumber, std::shared_ptr<const engine::OpenType>> types_;
   std::vector<sharding::Offer> wanted_;  // all offers, including those that were rejected
   std::vector<std::string> refusals_;
 };

@@ -20,13 +20,13 @@ constexpr std::int64_t check_interval_ms = 500;
 constexpr std::int64_t drain_interval_ms = 10;  // see Region::Drain
 constexpr std::int64_t parting_interval_ms = 10;
 
-lanes::ShardHome home_for_lanes(const sharding::HomeTable::Type& type, const sharding::Home& home,
-                                const sharding::MemberList& member_list) {
-  lanes::ShardHome made{home.owner.member.value,
-                        home.owner.decision.number,
-                        !home.former.exists() && !type.barrier.exists(),
-                        {},
-                        home.is_overdue};
+engine::ShardHome home_for_lanes(const sharding::HomeTable::Type& type, const sharding::Home& home,
+                                 const sharding::MemberList& member_list) {
+  engine::ShardHome made{home.owner.member.value,
+                         home.owner.decision.number,
+                         !home.former.exists() && !type.barrier.exists(),
+                         {},
+                         home.is_overdue};
   made.has_stalled = home.cause == sharding::Cause::stalled;
   if (!home.owner.exists() || home.is_overdue) {
     made.why = home.text.empty() ? "it has no home yet" : home.text;
@@ -196,7 +196,7 @@ void ShardReconciler::publish_homes() {
   const std::set<cluster::Uid>& broken = sharding_.links().broken();
   if (std::exchange(broken_links_, broken) != broken) owes_homes_ = true;
   if (!std::exchange(owes_homes_, false)) return;
-  auto homes = std::make_shared<lanes::Homes>();
+  auto homes = std::make_shared<engine::Homes>();
   homes->version = version.number;
   homes->is_join_known = sharding_.member_list().is_join_known();
   homes->is_leaving = parts_until_ms_.has_value();
@@ -209,7 +209,7 @@ void ShardReconciler::publish_homes() {
   }
   for (const auto& [number, type] : sharding_.table().types()) {
     if (types_.differs(number, type.spec)) continue;
-    std::vector<lanes::ShardHome>& of_type = homes->types[to_lanes(number)];
+    std::vector<engine::ShardHome>& of_type = homes->types[to_lanes(number)];
     of_type.reserve(type.homes.size());
     for (const sharding::Home& home : type.homes)
       of_type.push_back(home_for_lanes(type, home, sharding_.member_list()));

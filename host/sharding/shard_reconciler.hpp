@@ -41,14 +41,14 @@ class ShardReconciler {
   struct Options {
     cluster::Uid self;
     sharding::Config config;
-    lanes::LaneGroup* lanes = nullptr;
+    engine::LaneGroup* lanes = nullptr;
     // The log for the coordinator's decisions, which also calls `wake`. It is null if this host has no
     // journal.
     std::unique_ptr<journal::LaneLog> log;
     // Sends a message on the channel `sharding`. Delivery is not guaranteed.
     std::function<void(const cluster::Profile& to, std::string_view bytes)> send;
     // Returns the lanes' link to another member. If the result is null, the call is retried later.
-    std::function<std::shared_ptr<lanes::HostLink>(const cluster::Profile& to)> link_to;
+    std::function<std::shared_ptr<engine::HostLink>(const cluster::Profile& to)> link_to;
     std::function<void()> wake;  // [any-thread]
     // This host's memory limit; 0 if unknown.
     std::uint64_t memory_bytes_max = 0;
@@ -82,7 +82,7 @@ class ShardReconciler {
   // [transport]
   Result<void> receive_section(cluster::Uid from, std::string_view bytes);
   // Use this function as `LaneOptions::on_shard`. [any-thread]
-  void on_shard_event(const lanes::ShardEvent& event) { shards_.on_shard_event(event); }
+  void on_shard_event(const engine::ShardEvent& event) { shards_.on_shard_event(event); }
   // Fails with `invalid_argument` if the strategies exceed the limits. Everything else still takes effect.
   Result<void> follow(Application application);
   // See Sharding::set_settled_revision. The next report lists all types that the lanes have at that time.
@@ -116,7 +116,7 @@ class ShardReconciler {
   struct Peer {
     std::shared_ptr<const cluster::Profile> profile;
     bool is_reachable = true;
-    std::shared_ptr<lanes::HostLink> link;
+    std::shared_ptr<engine::HostLink> link;
   };
 
   // The values that tell whether `view_` is outdated: the table's version, the coordinator, the revisions of

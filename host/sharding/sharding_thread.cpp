@@ -20,12 +20,12 @@ namespace {
 
 using transport::Channel;
 
-static_assert(lanes::HostLink::bytes_max <= transport::Limits{}.message_bytes_max);
+static_assert(engine::HostLink::bytes_max <= transport::Limits{}.message_bytes_max);
 static_assert(config::default_strategy == sharding::least_shards_name &&
               config::strategy_bytes_max == sharding::choice_bytes_max &&
               config::strategies_bytes_max == sharding::choices_bytes_max);
 
-class TransportLink final : public lanes::HostLink {
+class TransportLink final : public engine::HostLink {
  public:
   TransportLink(std::shared_ptr<transport::Link> link, cluster::Uid to) : link_(std::move(link)), to_(to) {}
 
@@ -102,7 +102,7 @@ void ShardingThread::follow(node::Members members) {
   alarm_->ring();
 }
 
-void ShardingThread::on_shard_event(const lanes::ShardEvent& event) { reconciler_->on_shard_event(event); }
+void ShardingThread::on_shard_event(const engine::ShardEvent& event) { reconciler_->on_shard_event(event); }
 
 void ShardingThread::start(Options options) {
   node_ = options.node;

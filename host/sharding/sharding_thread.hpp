@@ -26,10 +26,10 @@
 #include "host/sharding/sharding_view.hpp"
 #include "journal/log_observer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 class LaneGroup;
 struct ShardEvent;
-}  // namespace shoal::lanes
+}  // namespace shoal::engine
 
 namespace shoal::strategies {
 class Strategies;
@@ -45,7 +45,7 @@ class ShardingThread {
   struct Options {
     const config::Config* config = nullptr;  // read by `start` only
     node::ClusterNode* node = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
+    engine::LaneGroup* lanes = nullptr;
     journal::LogAccess log{};            // the coordinator's log; empty if this host has no journal
     std::uint64_t memory_bytes_max = 0;  // 0 if unknown
     std::uint64_t (*resident_bytes)() = nullptr;
@@ -67,7 +67,7 @@ class ShardingThread {
   // Use this function as `ClusterNodeOptions::on_members`. [any-thread]
   void follow(node::Members members);
   // Use this function as `LaneOptions::on_shard`. [lane]
-  void on_shard_event(const lanes::ShardEvent& event);
+  void on_shard_event(const engine::ShardEvent& event);
 
   // Starts the thread. Once the host is leaving and has no shards, the thread completes the node's leave.
   // [control]

@@ -19,19 +19,19 @@ constexpr std::chrono::milliseconds format_retry_interval{20};
 }  // namespace
 
 BlockingPreparer::BlockingPreparer(const config::Source& source,
-                                   std::shared_ptr<const modules::EntityType> type, lanes::LaneGroup& lanes)
+                                   std::shared_ptr<const modules::EntityType> type, engine::LaneGroup& lanes)
     : type_(std::move(type)),
       options_(lanes.lane(LaneIndex{0}).options()),
       message_(modules::message_number(source.message)),
       preparer_(preparation_of(source), message_, options_.formats) {}
 
-Result<lanes::DeadLetterReason> BlockingPreparer::prepare(shoal_record& record,
-                                                          const std::function<bool()>& is_cancelled) {
+Result<engine::DeadLetterReason> BlockingPreparer::prepare(shoal_record& record,
+                                                           const std::function<bool()>& is_cancelled) {
   const auto deadline = std::chrono::steady_clock::now() + format_timeout;
   for (;;) {
     preparer_.follow_formats();
-    if (has_crashed(record)) return lanes::DeadLetterReason::crashed;
-    const lanes::Prepared prepared = preparer_.prepare(record, *type_);
+    if (has_crashed(record)) return engine::DeadLetterReason::crashed;
+    const engine::Prepared prepared = preparer_.prepare(record, *type_);
     if (!prepared.must_wait) return prepared.reason;
     const auto now = std::chrono::steady_clock::now();
     if (now >= deadline || is_cancelled()) {
@@ -43,15 +43,15 @@ Result<lanes::DeadLetterReason> BlockingPreparer::prepare(shoal_record& record,
 }
 
 const modules::MessageType* BlockingPreparer::message_of(const shoal_record& record) const {
-  return type_->find_message(lanes::message_of(record, message_));
+  return type_->find_message(engine::message_of(record, message_));
 }
 
 bool BlockingPreparer::has_crashed(const shoal_record& record) const {
   if (options_.crashes == nullptr) return false;
   const auto crashes = options_.crashes->list();
-  return std::ranges::any_of(crashes->all(), [&](const lanes::Crash& crash) {
-    return crash.precedes_entity() && crash.turn == lanes::identify(record) &&
-           (preparer_.uses(crash.file) || crash.file == lanes::module_file_of(*type_));
+  return std::ranges::any_of(crashes->all(), [&](const engine::Crash& crash) {
+    return crash.precedes_entity() && crash.turn == engine::identify(record) &&
+           (preparer_.uses(crash.file) || crash.file == engine::module_file_of(*type_));
   });
 }
 

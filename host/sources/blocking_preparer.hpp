@@ -16,12 +16,12 @@ class BlockingPreparer {
  public:
   // `type` is the source's, and must not be null.
   BlockingPreparer(const config::Source& source, std::shared_ptr<const modules::EntityType> type,
-                   lanes::LaneGroup& lanes);
+                   engine::LaneGroup& lanes);
 
   // Returns why the record is a dead letter, or `none`. A record that has crashed a host here is not
   // converted again. Fails with `unavailable` if a format still waits after five seconds, or once
   // `is_cancelled`.
-  Result<lanes::DeadLetterReason> prepare(shoal_record& record, const std::function<bool()>& is_cancelled);
+  Result<engine::DeadLetterReason> prepare(shoal_record& record, const std::function<bool()>& is_cancelled);
   // Returns the message of a prepared record, or null if the type lacks it.
   const modules::MessageType* message_of(const shoal_record& record) const;
 
@@ -29,9 +29,9 @@ class BlockingPreparer {
   bool has_crashed(const shoal_record& record) const;
 
   std::shared_ptr<const modules::EntityType> type_;
-  const lanes::LaneOptions& options_;
-  lanes::MessageNumber message_;
-  lanes::RecordPreparer preparer_;
+  const engine::LaneOptions& options_;
+  engine::MessageNumber message_;
+  engine::RecordPreparer preparer_;
 };
 
 }  // namespace shoal::sources

@@ -32,7 +32,7 @@ const kafka::Partitioner& partitioner_of_ids(const kafka::Partitioner& of_keys, 
 
 }  // namespace
 
-std::shared_ptr<const lanes::OpenType> FedTypes::type_loaded(const std::string& name, LoadedType type) {
+std::shared_ptr<const engine::OpenType> FedTypes::type_loaded(const std::string& name, LoadedType type) {
   const std::lock_guard lock(mutex_);
   module_of_type_.erase(name);
   if (const auto* newest = type.rollout.newest()) module_of_type_.emplace(name, newest->module_id);
@@ -120,15 +120,15 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   return fitting;
 }
 
-bool FedTypes::is_placement_known(const lanes::OpenType& type) const {
+bool FedTypes::is_placement_known(const engine::OpenType& type) const {
   return type.placement->is_settled() || type.durability == config::Durability::none ||
-         (!ctx_.lanes->is_opening() && type.sum(&lanes::TypeCounters::shards_closed) == 0);
+         (!ctx_.lanes->is_opening() && type.sum(&engine::TypeCounters::shards_closed) == 0);
 }
 
 // If several partitioners match the keys, the stored entities of a durable type determine the right one. The
 // type therefore must not receive messages until all its shards have opened their logs. If that takes longer
 // than `timeout`, the caller retries. In a cluster, the partitioner is fixed from the start.
-void FedTypes::make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
+void FedTypes::make_addressable(const std::shared_ptr<const engine::OpenType>& type,
                                 std::chrono::milliseconds timeout) {
   if (ctx_.types->find(type->name) != nullptr) return;
   const auto until = Clock::now() + timeout;
@@ -164,28 +164,28 @@ std::string FedTypes::awaited_type(const Source& source) const {
   return "";
 }
 
-Result<lanes::TypeLayout> FedTypes::choose_layout(const Source& source, std::uint32_t shard_count,
-                                                  const ViewOfSharding& sharding) {
+Result<engine::TypeLayout> FedTypes::choose_layout(const Source& source, std::uint32_t shard_count,
+                                                   const ViewOfSharding& sharding) {
   SHOAL_TRY(fitting, choose_partitioners(source, shard_count, sharding));
-  std::vector<lanes::PartitionOf> ways;
+  std::vector<engine::PartitionOf> ways;
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   // The producers may have changed their partitioner since the stored entities were placed.
   if (const auto suffix = fitting_suffix(source.snapshot->sources, source.config->type);
       suffix && !ctx_.is_in_cluster() && source.type_settings().partitioner == "auto") {
     SHOAL_TRY(logged, ShardCounts(ctx_).logged_shard_count(source));
     for (const kafka::Partitioner& one : kafka::partitioners) {
-      const lanes::PartitionOf way = partitioner_of_ids(one, *suffix).partition_of;
+      const engine::PartitionOf way = partitioner_of_ids(one, *suffix).partition_of;
       if (logged && std::ranges::count(ways, way) == 0) ways.push_back(way);
     }
   }
   if (shard_count == 1) ways.resize(1);
   const detail::ShardFunction function{fitting.front().name, source.type_settings().id_separator};
-  return lanes::TypeLayout{std::make_shared<lanes::Placement>(shard_count, ways, lanes::IdFormat(function)),
-                           function.text()};
+  return engine::TypeLayout{
+      std::make_shared<engine::Placement>(shard_count, ways, engine::IdFormat(function)), function.text()};
 }
 
-Result<std::shared_ptr<const lanes::OpenType>> FedTypes::require_type(const Source& source,
-                                                                      std::uint32_t shard_count) {
+Result<std::shared_ptr<const engine::OpenType>> FedTypes::require_type(const Source& source,
+                                                                       std::uint32_t shard_count) {
   const std::string& name = source.config->type;
   if (auto opened = ctx_.lanes->find_type(name)) {
     if (opened->definition != source.definition()) return type_reopening(name);

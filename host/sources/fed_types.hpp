@@ -25,7 +25,7 @@ namespace shoal::sources {
 struct LoadedType {
   modules::Rollout rollout;  // without a generation if the type has been unloaded
   // Set if a source may open the type: it has one, and it fits its settings.
-  std::optional<lanes::TypePolicy> policy{};
+  std::optional<engine::TypePolicy> policy{};
 };
 
 class FedTypes {
@@ -34,7 +34,7 @@ class FedTypes {
       : ctx_(ctx), sources_(sources), alarm_(alarm) {}
 
   // See SourceController::type_loaded. [control]
-  std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, LoadedType type);
+  std::shared_ptr<const engine::OpenType> type_loaded(const std::string& name, LoadedType type);
   // Returns the type's newest generation. Fails if the type is not loaded or has been withdrawn. [any-thread]
   Result<std::shared_ptr<const modules::EntityType>> require_generation(const std::string& type) const;
   bool is_loaded(const std::string& type) const {
@@ -45,13 +45,13 @@ class FedTypes {
   Result<modules::MessageNumber> require_message(const Source& source) const;
   // Returns a layout that matches the keys in the topics of the type's sources. The cluster's partitioner
   // takes precedence, unless `sharding` is empty.
-  Result<lanes::TypeLayout> choose_layout(const Source& source, std::uint32_t shard_count,
-                                          const ViewOfSharding& sharding);
+  Result<engine::TypeLayout> choose_layout(const Source& source, std::uint32_t shard_count,
+                                           const ViewOfSharding& sharding);
   // Opens the source's type, unless it is open.
-  Result<std::shared_ptr<const lanes::OpenType>> require_type(const Source& source,
-                                                              std::uint32_t shard_count);
+  Result<std::shared_ptr<const engine::OpenType>> require_type(const Source& source,
+                                                               std::uint32_t shard_count);
   // Lets entities send messages to the type, once its partitioner is known. Waits for that up to `timeout`.
-  void make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
+  void make_addressable(const std::shared_ptr<const engine::OpenType>& type,
                         std::chrono::milliseconds timeout);
   // Returns a type that the source's entities may address but that is not open yet, or an empty string.
   std::string awaited_type(const Source& source) const;
@@ -60,7 +60,7 @@ class FedTypes {
   modules::Rollout rollout_of(const std::string& type) const;
   Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source, std::uint32_t shard_count,
                                                               const ViewOfSharding& sharding);
-  bool is_placement_known(const lanes::OpenType& type) const;
+  bool is_placement_known(const engine::OpenType& type) const;
 
   const SourceContext& ctx_;
   const Sources& sources_;

@@ -43,7 +43,7 @@ class GroupMemberships {
   const SourceContext& ctx_;
   const ModuleOffsets& listeners_;
   const std::string commit_note_;
-  std::map<lanes::SourceIndex, Membership> memberships_;
+  std::map<engine::SourceIndex, Membership> memberships_;
 };
 
 }  // namespace shoal::sources

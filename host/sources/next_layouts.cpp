@@ -60,7 +60,7 @@ NextLayouts::Answer NextLayouts::search(const std::string& type, const LayoutQue
   const std::uint32_t shard_count =
       first->type_settings().shards.value_or(logged.value().value_or(partition_count));
   if (question.like && question.like->shard_count == shard_count)
-    return Answer(lanes::TypeLayout{question.like->placement, question.like->partitioner});
+    return Answer(engine::TypeLayout{question.like->placement, question.like->partitioner});
   return types_.choose_layout(*first, shard_count, {});
 }
 

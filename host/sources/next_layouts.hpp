@@ -20,12 +20,12 @@ struct LayoutQuestion {
 
   std::uint64_t definition = 0;
   // The open type, if its partitioner still applies. Its layout is kept unless the shard count differs.
-  std::shared_ptr<const lanes::OpenType> like{};
+  std::shared_ptr<const engine::OpenType> like{};
 };
 
 class NextLayouts {
  public:
-  using Answer = std::optional<Result<lanes::TypeLayout>>;
+  using Answer = std::optional<Result<engine::TypeLayout>>;
 
   NextLayouts(const Sources& sources, FedTypes& types, const ShardCounts& shards, TopicFinder& finder,
               base::Alarm& alarm)

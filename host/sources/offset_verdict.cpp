@@ -9,7 +9,7 @@ namespace shoal::sources {
 namespace {
 
 std::string how_to_correct(const config::Source& source, bool is_durable) {
-  if (is_durable) return std::string(lanes::other_topic_step);
+  if (is_durable) return std::string(engine::other_topic_step);
   if (source.offsets == config::OffsetStorage::module) {
     return fmt::format("stop the host, correct the offset that module {} stores, and restart the host",
                        source.offsets_module);

@@ -19,8 +19,8 @@ struct WantedOutputs : OutputTopics {
 };
 
 // A sink that returns to a former topic also returns to the former output.
-lanes::OutputIndex add_sink(OutputTopics& outputs, const config::Sink& sink) {
-  for (lanes::OutputIndex output = 0; output < outputs.topics.size(); ++output) {
+engine::OutputIndex add_sink(OutputTopics& outputs, const config::Sink& sink) {
+  for (engine::OutputIndex output = 0; output < outputs.topics.size(); ++output) {
     if (outputs.names[output] == sink.name && outputs.topics[output] == sink.topic) return output;
   }
   outputs.topics.push_back(sink.topic);
@@ -33,7 +33,7 @@ std::size_t default_dead_letter_topics(const config::Source& source) {
 
 std::string too_many(const config::Config& config, std::size_t count) {
   std::string text =
-      fmt::format("the host would write to {} topics, but the limit is {}: ", count, lanes::outputs_max);
+      fmt::format("the host would write to {} topics, but the limit is {}: ", count, engine::outputs_max);
   const auto widest = std::ranges::max_element(config.sources, {}, default_dead_letter_topics);
   if (widest == config.sources.end() || default_dead_letter_topics(*widest) < 2) {
     return text + "use fewer sinks, or let the types and sources share a dead_letter_topic";
@@ -45,11 +45,11 @@ std::string too_many(const config::Config& config, std::size_t count) {
 }
 
 // Returns the output for the dead letters of `type`, and adds it if the topic is new.
-lanes::OutputIndex add_type_topic(const config::Config& config, const std::string& type,
-                                  const std::string& topic, WantedOutputs& wanted,
-                                  process::Problems& problems) {
+engine::OutputIndex add_type_topic(const config::Config& config, const std::string& type,
+                                   const std::string& topic, WantedOutputs& wanted,
+                                   process::Problems& problems) {
   const bool is_new = wanted.letters.insert(topic).second;
-  const lanes::OutputIndex output = add_dead_letter_topic(wanted, topic);
+  const engine::OutputIndex output = add_dead_letter_topic(wanted, topic);
   if (!is_new) return output;
   const auto reader = std::ranges::find_if(config.sources, [&](const config::Source& source) {
     return std::ranges::count(source.topics, topic) > 0;
@@ -73,9 +73,9 @@ void add_routes(const config::Config& config, WantedOutputs& wanted, process::Pr
         topic ? std::optional(wanted.dead_letters.at(*topic)) : std::nullopt);
   }
   for (const config::EntityType& type : config.types) {
-    const lanes::TypeNumber number = journal::type_number(log_name_of(config, type.name));
+    const engine::TypeNumber number = journal::type_number(log_name_of(config, type.name));
     if (type.dead_letter_topic) {
-      std::optional<lanes::OutputIndex>& route = wanted.routes.configured[number];
+      std::optional<engine::OutputIndex>& route = wanted.routes.configured[number];
       if (!type.dead_letter_topic->empty())
         route = add_type_topic(config, type.name, *type.dead_letter_topic, wanted, problems);
     } else if (type.durability != config::Durability::none && !config.kafka.bootstrap_servers.empty()) {
@@ -101,10 +101,10 @@ std::map<std::string, std::string> settled_topic_settings() {
   return {{"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "-1"}};
 }
 
-lanes::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic) {
+engine::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic) {
   if (const auto found = outputs.dead_letters.find(topic); found != outputs.dead_letters.end())
     return found->second;
-  const lanes::OutputIndex output = outputs.names.add_dead_letters(topic);
+  const engine::OutputIndex output = outputs.names.add_dead_letters(topic);
   outputs.topics.push_back(topic);
   outputs.lazy.insert(output);
   return outputs.dead_letters[topic] = output;
@@ -113,7 +113,7 @@ lanes::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::strin
 Result<OutputTopics> output_topics(const config::Config& config, OutputTopics earlier) {
   WantedOutputs wanted{std::move(earlier)};
   process::Problems problems;
-  std::vector<lanes::OutputIndex> sinks;
+  std::vector<engine::OutputIndex> sinks;
   sinks.reserve(config.sinks.size());
   for (const config::Sink& sink : config.sinks) sinks.push_back(add_sink(wanted, sink));
   wanted.names.set_sinks(std::move(sinks));
@@ -136,14 +136,14 @@ Result<OutputTopics> output_topics(const config::Config& config, OutputTopics ea
   for (const config::Sink& sink : config.sinks) wanted.written.insert(sink.topic);
   wanted.has_exactly_once =
       std::ranges::count(config.types, "exactly_once", &config::EntityType::outputs) > 0;
-  if (const std::size_t count = config.sinks.size() + wanted.letters.size(); count > lanes::outputs_max) {
+  if (const std::size_t count = config.sinks.size() + wanted.letters.size(); count > engine::outputs_max) {
     problems.add(too_many(config, count));
-  } else if (wanted.topics.size() > lanes::output_indexes) {
+  } else if (wanted.topics.size() > engine::output_indexes) {
     problems.add(
         fmt::format("the host would have had {} different sinks and dead-letter topics since it started, but "
                     "the limit is "
                     "{}: restart the host, and try again",
-                    wanted.topics.size(), lanes::output_indexes));
+                    wanted.topics.size(), engine::output_indexes));
   }
   SHOAL_TRYV(problems.result());
   return OutputTopics(std::move(wanted));

@@ -21,17 +21,17 @@ namespace shoal::sources {
 // Besides the outputs of the current application, this has those of all earlier ones since the host started,
 // because records in flight may still refer to them.
 struct OutputTopics {
-  std::vector<std::string> topics;                         // by OutputIndex
-  lanes::SinkNames names;                                  // likewise
-  std::map<std::string, lanes::OutputIndex> dead_letters;  // the output of each dead-letter topic
+  std::vector<std::string> topics;                          // by OutputIndex
+  engine::SinkNames names;                                  // likewise
+  std::map<std::string, engine::OutputIndex> dead_letters;  // the output of each dead-letter topic
   // The dead-letter topics that no source has used. They receive only the dead letters of entity types
   // (failed tells and replies). Most of them never receive a record, so they are created on first use.
-  std::set<lanes::OutputIndex> lazy;
+  std::set<engine::OutputIndex> lazy;
 
   // The remaining members describe only the current application.
   std::set<std::string> written;  // its topics
   // Selects the dead-letter topic for a failed message, by the entity types of its receiver and sender.
-  lanes::DeadLetterRoutes routes;
+  engine::DeadLetterRoutes routes;
   bool has_exactly_once = false;
 };
 
@@ -63,7 +63,7 @@ std::string settled_topic(const config::Config& config);
 std::map<std::string, std::string> settled_topic_settings();
 
 // Returns the output of a dead-letter topic, and adds a lazy one if there is none.
-lanes::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic);
+engine::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic);
 
 // Adds the configuration's outputs to those of earlier ones, which keep their indexes.
 // The error is bad_config, with one line per problem: an invalid topic name, a source that would read a

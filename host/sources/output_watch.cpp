@@ -55,7 +55,7 @@ Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t pa
 
 Result<void> OutputWatch::require_sinks() const {
   const auto outputs = ctx_.outputs->get();
-  for (const lanes::OutputIndex sink : outputs->names.sinks()) {
+  for (const engine::OutputIndex sink : outputs->names.sinks()) {
     const auto found_count = ctx_.topics->partition_count(outputs->topics[sink], request_timeout);
     if (found_count) continue;
     return error(found_count.error().code, "sink {}: {}", outputs->names[sink], found_count.error().message);
@@ -84,10 +84,10 @@ void OutputWatch::poll() {
   const auto outputs = ctx_.outputs->get();
   watches_.resize(outputs->topics.size(), ProgressWatch(timeout_));
   std::erase_if(lazy_topics_, [&outputs](const auto& topic) { return !outputs->lazy.contains(topic.first); });
-  for (const lanes::OutputIndex output : outputs->lazy)
+  for (const engine::OutputIndex output : outputs->lazy)
     lazy_topics_.try_emplace(output, outputs->topics[output]);
   std::string reason;
-  for (lanes::OutputIndex i = 0; i < watches_.size() && !alarm_.is_stopping(); ++i) {
+  for (engine::OutputIndex i = 0; i < watches_.size() && !alarm_.is_stopping(); ++i) {
     const OutputTotals totals = totals_of(i);
     const std::uint64_t reported = totals.acknowledged + totals.failed;
     ProgressWatch& watch = watches_[i];
@@ -122,7 +122,7 @@ management::Check OutputWatch::check() const {
     outputs.add(Severity::unhealthy, {.code = "slow_sink", .cause = reason_});
   }
   for (std::uint32_t lane = 0; lane < ctx_.lanes->count(); ++lane) {
-    const lanes::LaneCounters& counters = ctx_.lanes->lane(LaneIndex{lane}).counters();
+    const engine::LaneCounters& counters = ctx_.lanes->lane(LaneIndex{lane}).counters();
     outputs.add(Severity::unhealthy,
                 {.code = "dead_letters_rejected", .cause = counters.retained_letters.text()});
   }

@@ -40,7 +40,7 @@ class OutputWatch {
   const base::Alarm& alarm_;
   const std::chrono::milliseconds timeout_;
   std::vector<ProgressWatch> watches_;  // one for each output topic
-  std::map<lanes::OutputIndex, LazyTopic> lazy_topics_;
+  std::map<engine::OutputIndex, LazyTopic> lazy_topics_;
   mutable std::mutex mutex_;  // guards `reason_`
   std::string reason_;
 };

@@ -4,8 +4,8 @@
 
 namespace shoal::sources {
 
-void PartitionIssues::report(lanes::PartitionEvent event) {
-  using Kind = lanes::PartitionEvent::Kind;
+void PartitionIssues::report(engine::PartitionEvent event) {
+  using Kind = engine::PartitionEvent::Kind;
   const std::string name = name_of(event.topic, event.partition);
   if (event.is_misplaced) {
     misplaced_.insert(name);
@@ -20,11 +20,11 @@ void PartitionIssues::report(lanes::PartitionEvent event) {
   if (event.kind != Kind::stopped && event.kind != Kind::blocked) questions_.push_back(std::move(event));
 }
 
-void PartitionIssues::forget(const lanes::PartitionEvent& left) {
+void PartitionIssues::forget(const engine::PartitionEvent& left) {
   const std::string name = name_of(left.topic, left.partition);
   reasons_.erase(name);
   misplaced_.erase(name);
-  std::erase_if(questions_, [&left](const lanes::PartitionEvent& question) {
+  std::erase_if(questions_, [&left](const engine::PartitionEvent& question) {
     return question.topic == left.topic && question.partition == left.partition;
   });
 }
@@ -34,16 +34,16 @@ void PartitionIssues::forget_topic(const std::string& topic) {
   questions_.clear();
 }
 
-bool PartitionIssues::is_current(const lanes::PartitionEvent& question) const {
+bool PartitionIssues::is_current(const engine::PartitionEvent& question) const {
   const auto found = reasons_.find(name_of(question.topic, question.partition));
   return found != reasons_.end() && found->second == question.reason;
 }
 
-void PartitionIssues::explain(const lanes::PartitionEvent& question, std::string reason) {
+void PartitionIssues::explain(const engine::PartitionEvent& question, std::string reason) {
   reasons_.at(name_of(question.topic, question.partition)) = std::move(reason);
 }
 
-void PartitionIssues::resolve(const lanes::PartitionEvent& question) {
+void PartitionIssues::resolve(const engine::PartitionEvent& question) {
   reasons_.erase(name_of(question.topic, question.partition));
 }
 

@@ -24,26 +24,26 @@ class PartitionIssues {
   bool has_misplaced() const { return !misplaced_.empty() && !empty(); }
 
   // Requires: the kind is `stopped`, `blocked`, `unblocked`, `offset_gone` or `topic_gone`.
-  void report(lanes::PartitionEvent event);
+  void report(engine::PartitionEvent event);
   // Drops the issue and the questions of a partition that has left this host.
-  void forget(const lanes::PartitionEvent& left);
+  void forget(const engine::PartitionEvent& left);
   // Drops the issues of the topic's partitions, and all questions.
   void forget_topic(const std::string& topic);
 
   // --- Questions
-  const std::vector<lanes::PartitionEvent>& questions() const { return questions_; }
-  std::vector<lanes::PartitionEvent> take_questions() { return std::exchange(questions_, {}); }
-  void ask_again(lanes::PartitionEvent question) { questions_.push_back(std::move(question)); }
+  const std::vector<engine::PartitionEvent>& questions() const { return questions_; }
+  std::vector<engine::PartitionEvent> take_questions() { return std::exchange(questions_, {}); }
+  void ask_again(engine::PartitionEvent question) { questions_.push_back(std::move(question)); }
   // Whether the question is still its partition's issue. A more serious one may have replaced it.
-  bool is_current(const lanes::PartitionEvent& question) const;
+  bool is_current(const engine::PartitionEvent& question) const;
   // These two functions answer a question. Requires: `is_current(question)`.
-  void explain(const lanes::PartitionEvent& question, std::string reason);
-  void resolve(const lanes::PartitionEvent& question);
+  void explain(const engine::PartitionEvent& question, std::string reason);
+  void resolve(const engine::PartitionEvent& question);
 
  private:
   std::map<std::string, std::string> reasons_;
   std::set<std::string> misplaced_;  // the partitions whose latest event was about a misplaced record
-  std::vector<lanes::PartitionEvent> questions_;
+  std::vector<engine::PartitionEvent> questions_;
 };
 
 }  // namespace shoal::sources

@@ -13,7 +13,7 @@ class Retry {
  public:
   using Clock = std::chrono::steady_clock;
 
-  explicit Retry(lanes::Backoff backoff) : backoff_(backoff) {}
+  explicit Retry(engine::Backoff backoff) : backoff_(backoff) {}
 
   // The time of the next attempt. The first attempt is due immediately.
   Clock::time_point due() const { return due_; }
@@ -32,7 +32,7 @@ class Retry {
   void hurry() { due_ = {}; }
 
  private:
-  lanes::Backoff backoff_;
+  engine::Backoff backoff_;
   std::uint32_t failures_ = 0;
   Clock::time_point due_{};
 };

@@ -30,7 +30,7 @@ std::string text_of_offset_storage(const config::Source& source) {
 }  // namespace
 
 Source::Source(const SourceContext& context, std::shared_ptr<const config::Config> of_config,
-               const config::Source& settings, lanes::SourceIndex number, std::uint64_t run)
+               const config::Source& settings, engine::SourceIndex number, std::uint64_t run)
     : ctx(context),
       snapshot(std::move(of_config)),
       config(&settings),
@@ -86,18 +86,18 @@ void Source::set_state(State new_state, std::string new_reason) {
   }
 }
 
-void Source::forget(const lanes::PartitionEvent& left) {
+void Source::forget(const engine::PartitionEvent& left) {
   progress->report(left, Clock::now());
   const std::lock_guard lock(mutex);
   issues.forget(left);
   awaiting_start.erase(name_of(left.topic, left.partition));
 }
 
-void Source::send_to_reader(const lanes::PartitionPlan& partition,
-                            std::function<void(lanes::SourceReader&)> act) const {
+void Source::send_to_reader(const engine::PartitionPlan& partition,
+                            std::function<void(engine::SourceReader&)> act) const {
   ctx.lanes->submit(
       *type, type->placement->shard_of(partition.partition),
-      [number = index, act = std::move(act)](lanes::Lane& lane) { lane.with_source(number, act); });
+      [number = index, act = std::move(act)](engine::Lane& lane) { lane.with_source(number, act); });
 }
 
 }  // namespace shoal::sources

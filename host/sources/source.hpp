@@ -31,7 +31,7 @@
 #include "host/sources/source_context.hpp"
 #include "host/sources/source_progress.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 class SourceReader;
 }
 
@@ -50,8 +50,8 @@ struct Source {
   // What StartOffsets knows of its search for the offsets of `awaiting_start`.
   struct StartSearch {
     Retry retry{{500, 5'000}};
-    std::vector<lanes::PartitionEvent> partitions;  // those of the request that is under way
-    PartitionCounts first_counts;                   // at the time when the source was opened
+    std::vector<engine::PartitionEvent> partitions;  // those of the request that is under way
+    PartitionCounts first_counts;                    // at the time when the source was opened
   };
   // What TopicWatch compares the topics with. The vectors have one entry for each of `partitions`.
   struct TopicHistory {
@@ -63,7 +63,7 @@ struct Source {
 
   // `settings` is a source of `of_config`. `run` is this host's CommitNote::run.
   Source(const SourceContext& context, std::shared_ptr<const config::Config> of_config,
-         const config::Source& settings, lanes::SourceIndex number, std::uint64_t run);
+         const config::Source& settings, engine::SourceIndex number, std::uint64_t run);
 
   const config::EntityType& type_settings() const { return settings_of(*snapshot, config->type); }
   bool is_durable() const { return type_settings().durability != config::Durability::none; }
@@ -85,10 +85,10 @@ struct Source {
   // Logs the state if it or its reason has changed. [sources]
   void set_state(State new_state, std::string new_reason);
   // Drops the issues of a partition that has left this host. [lane]
-  void forget(const lanes::PartitionEvent& left);
+  void forget(const engine::PartitionEvent& left);
   // Runs `act` on the lane that reads the partition. Requires: the source is open. [sources]
-  void send_to_reader(const lanes::PartitionPlan& partition,
-                      std::function<void(lanes::SourceReader&)> act) const;
+  void send_to_reader(const engine::PartitionPlan& partition,
+                      std::function<void(engine::SourceReader&)> act) const;
 
   // --- These members do not change once the source is listed. [any-thread]
   const SourceContext& ctx;
@@ -96,7 +96,7 @@ struct Source {
   // this has the current values of the keys that need a reopen.
   const std::shared_ptr<const config::Config> snapshot;
   const config::Source* const config;
-  const lanes::SourceIndex index;
+  const engine::SourceIndex index;
   bool is_new_to_journal = false;  // its type was admitted to the journal without this source's topics
   std::vector<config::TopicPattern> patterns;
   std::shared_ptr<kafka::GroupAssignment> assignment;  // null unless the source joins its consumer group
@@ -109,7 +109,7 @@ struct Source {
   // --- The lanes write these members too, so every access needs the mutex.
   mutable std::mutex mutex;
   PartitionIssues issues;
-  std::map<std::string, lanes::PartitionEvent> awaiting_start;  // partitions without a start offset, by name
+  std::map<std::string, engine::PartitionEvent> awaiting_start;  // partitions without a start offset, by name
 
   // --- Only the [sources] thread writes these members, under the mutex. Other threads read them under it.
   State state = State::waiting;
@@ -117,19 +117,19 @@ struct Source {
   std::string group_reason;        // why the source waits for its consumer group, if it does
   std::string start_lookup_error;  // the error of the last lookup of start offsets
   std::string awaited_type;        // consuming starts once entities can send messages to this type
-  std::shared_ptr<const lanes::OpenType> type;   // null while the source is waiting
-  std::vector<std::string> topics;               // the topics that are consumed
-  PartitionCounts counts;                        // their current partition counts
-  std::map<std::string, std::string> refused;    // for each matching topic that is not consumed, the reason
-  std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
+  std::shared_ptr<const engine::OpenType> type;   // null while the source is waiting
+  std::vector<std::string> topics;                // the topics that are consumed
+  PartitionCounts counts;                         // their current partition counts
+  std::map<std::string, std::string> refused;     // for each matching topic that is not consumed, the reason
+  std::vector<engine::PartitionPlan> partitions;  // the partitions that this or another host consumes
 
   // --- [sources]
   Retry opening{{500, 5'000}};
   StartSearch start_search;
   TopicHistory history;
-  lanes::MessageNumber message;
+  engine::MessageNumber message;
   Clock::time_point refresh_due;  // when the topic patterns will be matched again
-  lanes::SourceOutline outline;   // as the lanes have it
+  engine::SourceOutline outline;  // as the lanes have it
   std::int64_t counted_ns = 0;    // see SourceOutline
   bool has_stopped = false;       // the source is ending, and its shards have closed
 };

@@ -32,8 +32,8 @@ struct SourceContext {
   const config::HostConfig* config = nullptr;
   const config::CurrentConfig* current = nullptr;
   std::function<config::MemoryBudget()> budget;  // of the current application
-  lanes::LaneGroup* lanes = nullptr;
-  lanes::TypeDirectory* types = nullptr;
+  engine::LaneGroup* lanes = nullptr;
+  engine::TypeDirectory* types = nullptr;
   std::unique_ptr<kafka::TopicClient> topics;
   const CurrentOutputs* outputs = nullptr;
   const kafka::Producer* producer = nullptr;

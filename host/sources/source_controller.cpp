@@ -28,8 +28,8 @@ CommitNote note_of(const std::string& node, std::uint64_t run) {
   return {run, static_cast<std::uint32_t>(getpid()), machine, node, false};
 }
 
-bool is_tried_again(lanes::PartitionEvent::Kind kind) {
-  using Kind = lanes::PartitionEvent::Kind;
+bool is_tried_again(engine::PartitionEvent::Kind kind) {
+  using Kind = engine::PartitionEvent::Kind;
   return kind == Kind::fetch_failed || kind == Kind::commit_failed || kind == Kind::committed;
 }
 
@@ -42,9 +42,9 @@ SourceController::SourceController(SourceContext ctx)
                     ctx_.is_in_cluster() ? ctx_.lanes->lane(LaneIndex{0}).options().host_number : random_())),
       module_offsets_(
           {std::chrono::milliseconds(ctx_.config->node.turn_warning_ms), [this] { alarm_.ring(); }}) {
-  ctx_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
-    const lanes::PartitionPlan& first = plan.partitions.front();
-    report_issue({lanes::PartitionEvent::Kind::stopped, plan.source, first.topic, first.partition,
+  ctx_.lanes->on_source_failed([this](const engine::SourcePlan& plan, const Error& why) {
+    const engine::PartitionPlan& first = plan.partitions.front();
+    report_issue({engine::PartitionEvent::Kind::stopped, plan.source, first.topic, first.partition,
                   first.start, why.message});
   });
   follow();
@@ -96,8 +96,8 @@ void SourceController::module_unloaded(const std::string& id) {
   module_offsets_.remove(id);
 }
 
-std::shared_ptr<const lanes::OpenType> SourceController::type_loaded(const std::string& name,
-                                                                     LoadedType type) {
+std::shared_ptr<const engine::OpenType> SourceController::type_loaded(const std::string& name,
+                                                                      LoadedType type) {
   auto opened = types_.type_loaded(name, std::move(type));
   note_change();
   return opened;
@@ -109,13 +109,13 @@ void SourceController::type_changed(const std::string& name) {
   note_change();
 }
 
-std::vector<lanes::SourceIndex> SourceController::indexes() const {
-  std::vector<lanes::SourceIndex> indexes;
+std::vector<engine::SourceIndex> SourceController::indexes() const {
+  std::vector<engine::SourceIndex> indexes;
   for (const auto& source : list_.current()) indexes.push_back(source->index);
   return indexes;
 }
 
-std::shared_ptr<const config::Source> SourceController::settings_of(lanes::SourceIndex source) const {
+std::shared_ptr<const config::Source> SourceController::settings_of(engine::SourceIndex source) const {
   for (const auto& current : list_.current()) {
     if (current->index == source) return {current->snapshot, current->config};
   }
@@ -132,15 +132,15 @@ std::vector<std::string> SourceController::topics_of(std::string_view type) cons
   return topics;
 }
 
-std::vector<kafka::TopicPartition> SourceController::partitions_of(lanes::SourceIndex source) const {
+std::vector<kafka::TopicPartition> SourceController::partitions_of(engine::SourceIndex source) const {
   std::vector<kafka::TopicPartition> partitions;
-  for (const lanes::PartitionPlan& plan : plans_of(source, 0))
+  for (const engine::PartitionPlan& plan : plans_of(source, 0))
     partitions.push_back({plan.topic, plan.partition});
   return partitions;
 }
 
-std::vector<lanes::PartitionPlan> SourceController::plans_of(lanes::SourceIndex source,
-                                                             std::size_t first) const {
+std::vector<engine::PartitionPlan> SourceController::plans_of(engine::SourceIndex source,
+                                                              std::size_t first) const {
   const auto found = list_.find(source);
   if (!found) return {};
   const std::lock_guard lock(found->mutex);
@@ -148,9 +148,9 @@ std::vector<lanes::PartitionPlan> SourceController::plans_of(lanes::SourceIndex 
   return {found->partitions.begin() + static_cast<std::ptrdiff_t>(first), found->partitions.end()};
 }
 
-void SourceController::forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition) {
+void SourceController::forget_issues(engine::SourceIndex source, const kafka::TopicPartition& partition) {
   if (const auto found = list_.find(source))
-    found->forget({lanes::PartitionEvent::Kind::left, source, partition.topic, partition.partition, {}, ""});
+    found->forget({engine::PartitionEvent::Kind::left, source, partition.topic, partition.partition, {}, ""});
 }
 
 void SourceController::release_offsets() {
@@ -292,27 +292,27 @@ void SourceController::check_progress(const Source& source) const {
   if (!alarm_.is_stopping()) source.progress->probe(*ctx_.topics, source.partitions);
   if (!source.progress->check(*ctx_.topics, source.partitions, Clock::now())) return;
   for (std::uint32_t index = 0; index < ctx_.lanes->count(); ++index) {
-    ctx_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {
-      lane.with_source(number, [](lanes::SourceReader& reader) { reader.commit_again(); });
+    ctx_.lanes->lane(LaneIndex{index}).put([number = source.index](engine::Lane& lane) {
+      lane.with_source(number, [](engine::SourceReader& reader) { reader.commit_again(); });
     });
   }
 }
 
-void SourceController::report_issue(lanes::PartitionEvent issue) {
+void SourceController::report_issue(engine::PartitionEvent issue) {
   const auto found = list_.find(issue.source);
   if (!found) return;
   Source& source = *found;
-  if (issue.kind == lanes::PartitionEvent::Kind::count_wanted) {
+  if (issue.kind == engine::PartitionEvent::Kind::count_wanted) {
     source.wants_count = true;
     return alarm_.interrupt();
   }
   if (is_tried_again(issue.kind)) return source.progress->report(issue, Clock::now());
-  if (issue.kind == lanes::PartitionEvent::Kind::left || issue.kind == lanes::PartitionEvent::Kind::lost) {
+  if (issue.kind == engine::PartitionEvent::Kind::left || issue.kind == engine::PartitionEvent::Kind::lost) {
     starts_.release(source, issue);
     return source.forget(issue);
   }
   const std::lock_guard lock(source.mutex);
-  if (issue.kind == lanes::PartitionEvent::Kind::start_wanted) {
+  if (issue.kind == engine::PartitionEvent::Kind::start_wanted) {
     source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
     return alarm_.ring();
   }

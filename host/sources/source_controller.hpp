@@ -69,7 +69,7 @@ class SourceController {
   // Sets the rollout (the module versions that run an entity type) and the policy that a source will use when
   // it opens the type. Returns null, unless the type is already open: then the open type is returned, and the
   // caller must apply the changes to it. [control]
-  std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, LoadedType type);
+  std::shared_ptr<const engine::OpenType> type_loaded(const std::string& name, LoadedType type);
   // Called when a type has been reopened. [control]
   void type_changed(const std::string& name);
   // See NextLayouts::find.
@@ -78,19 +78,19 @@ class SourceController {
   }
   // Returns the current sources, in the order of `status`. A source gets a new index when its type is
   // reopened. [any-thread]
-  std::vector<lanes::SourceIndex> indexes() const;
+  std::vector<engine::SourceIndex> indexes() const;
   // Returns null once the source has been removed or replaced. [any-thread]
-  std::shared_ptr<const config::Source> settings_of(lanes::SourceIndex source) const;
+  std::shared_ptr<const config::Source> settings_of(engine::SourceIndex source) const;
   // Returns the topics that are known to feed the entity type. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
   // Returns the partitions that this or another host consumes, or none if the source waits or has ended.
   // [any-thread]
-  std::vector<kafka::TopicPartition> partitions_of(lanes::SourceIndex source) const;
+  std::vector<kafka::TopicPartition> partitions_of(engine::SourceIndex source) const;
   // Returns the plans of the same partitions, whose list only grows, from index `first` on.
   // [any-thread]
-  std::vector<lanes::PartitionPlan> plans_of(lanes::SourceIndex source, std::size_t first) const;
+  std::vector<engine::PartitionPlan> plans_of(engine::SourceIndex source, std::size_t first) const;
   // Drops the issues of a partition that an operator has moved to another offset. [any-thread]
-  void forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition);
+  void forget_issues(engine::SourceIndex source, const kafka::TopicPartition& partition);
 
   // Passes the final offsets of this host's partitions to the modules that store offsets or listen to
   // rebalances, and then leaves the consumer groups.
@@ -101,7 +101,7 @@ class SourceController {
 
   // Reports that a partition is paused or keeps failing, or that it has moved to or from this host with its
   // shard. [lane]
-  void report_issue(lanes::PartitionEvent issue);
+  void report_issue(engine::PartitionEvent issue);
 
   // Returns the longest SourceProgress::silence of any source. [any-thread]
   std::int64_t silence_ms() const;

@@ -8,14 +8,14 @@ namespace shoal::sources {
 // Whether a reopen has taken the source's partitions from the lanes.
 bool SourceList::is_dropped(const Source& source) const {
   std::unique_lock lock(source.mutex);
-  const std::shared_ptr<const lanes::OpenType> type = source.type;
+  const std::shared_ptr<const engine::OpenType> type = source.type;
   lock.unlock();
   return type && type != ctx_.lanes->find_type(type->name);
 }
 
 std::shared_ptr<Source> SourceList::make(const std::shared_ptr<const config::Config>& config,
                                          const config::Source& settings) {
-  auto source = std::make_shared<Source>(ctx_, config, settings, lanes::SourceIndex{made_++}, run_);
+  auto source = std::make_shared<Source>(ctx_, config, settings, engine::SourceIndex{made_++}, run_);
   // A reopen admits the type again, but before the patterns have been matched.
   const auto open = ctx_.lanes->find_type(settings.type);
   source->is_new_to_journal =
@@ -68,7 +68,7 @@ Sources SourceList::all() const {
   return all;
 }
 
-std::shared_ptr<Source> SourceList::find(lanes::SourceIndex index) const {
+std::shared_ptr<Source> SourceList::find(engine::SourceIndex index) const {
   const std::lock_guard lock(mutex_);
   for (const Sources* sources : {&current_, &ending_}) {
     const auto found = std::ranges::find(*sources, index, &Source::index);

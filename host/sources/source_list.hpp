@@ -27,7 +27,7 @@ class SourceList {
   Sources ending() const;
   Sources all() const;
   // Returns null if the source has ended.
-  std::shared_ptr<Source> find(lanes::SourceIndex index) const;
+  std::shared_ptr<Source> find(engine::SourceIndex index) const;
   void remove_ended(const Source& source);
 
  private:

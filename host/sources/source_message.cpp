@@ -27,17 +27,17 @@ Result<modules::MessageNumber> source_message(const config::Source& source, cons
   return require(source.message);
 }
 
-lanes::Preparation preparation_of(const config::Source& source) {
-  lanes::Preparation preparation{.format = source.format,
-                                 .reads_time = source.time.kind == config::RecordTime::message};
+engine::Preparation preparation_of(const config::Source& source) {
+  engine::Preparation preparation{.format = source.format,
+                                  .reads_time = source.time.kind == config::RecordTime::message};
   for (const auto& [record_type, name] : source.messages)
     preparation.messages.emplace(record_type, modules::message_number(name));
   if (source.has_id_in_message()) {
-    preparation.id = lanes::Preparation::IdFrom::message;
+    preparation.id = engine::Preparation::IdFrom::message;
   } else if (const auto built_in = kafka::built_in_key_format(source.key_format)) {
     preparation.key_format = *built_in;
   } else {
-    preparation.id = lanes::Preparation::IdFrom::json_key;
+    preparation.id = engine::Preparation::IdFrom::json_key;
     preparation.key_module_format = key_module_format(source);
   }
   return preparation;

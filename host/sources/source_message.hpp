@@ -13,7 +13,7 @@ namespace shoal::sources {
 // the source needs.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
-lanes::Preparation preparation_of(const config::Source& source);
+engine::Preparation preparation_of(const config::Source& source);
 
 // Returns the status reason for a source that is waiting for its entity type to be loaded.
 Error type_not_loaded(const std::string& type);

@@ -75,7 +75,7 @@ Result<void> SourceOpener::open(Source& source) {
 // type fails. The sources of a join start together, because it does not wait for a source that is held.
 void SourceOpener::start_reading(const Sources& sources) const {
   std::map<std::string, std::string> awaited_by_type;
-  std::vector<lanes::SourceIndex> ready;
+  std::vector<engine::SourceIndex> ready;
   for (const auto& source : sources) {
     if (source->awaited_type.empty()) continue;
     const std::string& type = source->config->type;
@@ -152,10 +152,10 @@ Result<void> SourceOpener::read_more(Source& source, const std::vector<Partition
   return success();
 }
 
-void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::PartitionPlan>& partitions) {
+void SourceOpener::give_to_lanes(const Source& source, const std::vector<engine::PartitionPlan>& partitions) {
   CommitNote last_note = note_;
   last_note.has_ended = true;
-  lanes::SourcePlan plan;
+  engine::SourcePlan plan;
   plan.source = source.index;
   plan.name = source.config->name;
   plan.group = source.config->group;

@@ -46,7 +46,7 @@ class SourceOpener {
   void read_added_partitions(Source& source, const PartitionCounts& counts);
   void refresh_topics(Source& source);
   Result<void> read_more(Source& source, const std::vector<PartitionRange>& ranges);
-  void give_to_lanes(const Source& source, const std::vector<lanes::PartitionPlan>& partitions);
+  void give_to_lanes(const Source& source, const std::vector<engine::PartitionPlan>& partitions);
 
   const SourceContext& ctx_;
   const Parts parts_;

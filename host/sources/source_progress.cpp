@@ -32,7 +32,7 @@ std::int64_t seconds_of(std::chrono::steady_clock::duration time) {
 }
 
 // Returns a number that changes whenever the partition makes progress.
-std::uint64_t progress_of(const lanes::PartitionCounters& counters) {
+std::uint64_t progress_of(const engine::PartitionCounters& counters) {
   return counters.done.load(std::memory_order_relaxed) +
          counters.dead_letters.load(std::memory_order_relaxed) +
          static_cast<std::uint64_t>(counters.position.load(std::memory_order_relaxed));
@@ -40,7 +40,7 @@ std::uint64_t progress_of(const lanes::PartitionCounters& counters) {
 
 // Some brokers do not store commit metadata. An offset without metadata is treated as this host's own if it
 // lies in the range that this host has committed during the request.
-bool is_own_without_note(const kafka::GroupOffset& found, const lanes::PartitionCounters& counters,
+bool is_own_without_note(const kafka::GroupOffset& found, const engine::PartitionCounters& counters,
                          std::int64_t before) {
   return found.note.empty() && found.next && found.next->value >= before &&
          found.next->value <= counters.committed.load(std::memory_order_relaxed);
@@ -54,19 +54,19 @@ SourceProgress::SourceProgress(Options options)
       group_({options_.source->group, options_.run, options_.is_durable, options_.timeout, options_.is_member,
               options_.source->name}) {}
 
-void SourceProgress::report(const lanes::PartitionEvent& issue, Clock::time_point now) {
+void SourceProgress::report(const engine::PartitionEvent& issue, Clock::time_point now) {
   const std::string partition = name_of(issue.topic, issue.partition);
   const std::lock_guard lock(mutex_);
   const bool has_left =
-      issue.kind == lanes::PartitionEvent::Kind::left || issue.kind == lanes::PartitionEvent::Kind::lost;
+      issue.kind == engine::PartitionEvent::Kind::left || issue.kind == engine::PartitionEvent::Kind::lost;
   if (has_left) fetches_.erase(partition);
   if (has_left && stalled_.starts_with(partition + " ")) stalled_.clear();
-  if (has_left || issue.kind == lanes::PartitionEvent::Kind::committed) {
+  if (has_left || issue.kind == engine::PartitionEvent::Kind::committed) {
     commits_.erase(partition);
     if (commits_.empty()) uncommitted_.clear();
     return;
   }
-  Failures& failures = issue.kind == lanes::PartitionEvent::Kind::commit_failed ? commits_ : fetches_;
+  Failures& failures = issue.kind == engine::PartitionEvent::Kind::commit_failed ? commits_ : fetches_;
   Failure& failure = failures.try_emplace(partition, Failure{now, {}, {}}).first->second;
   failure.next = issue.next;
   failure.reason = issue.reason;
@@ -87,8 +87,8 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   if (Clock::now() < probe_due_.load()) return;
   std::vector<kafka::TopicPartition> asked;
   asked.reserve(partitions.size());
-  for (const lanes::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
-  const std::int64_t began_ms = lanes::wall_clock_ns() / lanes::ns_per_ms;
+  for (const engine::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
+  const std::int64_t began_ms = engine::wall_clock_ns() / engine::ns_per_ms;
   const auto ends = topics.ends(asked, options_.request_timeout);
   std::vector<std::optional<Offset>> uncommitted(asked.size());
   std::string failure = ends ? "" : ends.error().message;
@@ -100,9 +100,9 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   note_failure(probe_, std::move(failure), Clock::now());
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     partitions[i].counters->probed_end =
-        ends ? ends.value()[i].value_or(Offset{lanes::unknown_offset}).value : lanes::unanswered_offset;
+        ends ? ends.value()[i].value_or(Offset{engine::unknown_offset}).value : engine::unanswered_offset;
     partitions[i].counters->probed_uncommitted_end =
-        uncommitted[i].value_or(Offset{lanes::unknown_offset}).value;
+        uncommitted[i].value_or(Offset{engine::unknown_offset}).value;
     if (ends && ends.value()[i]) partitions[i].counters->probed_ms = began_ms;
   }
   if (ends) {
@@ -120,7 +120,7 @@ std::chrono::milliseconds SourceProgress::silence() const {
 
 // A fetch error stays in effect until the partition's position advances, because there is no other sign of
 // recovery.
-bool SourceProgress::cannot_be_fetched(const lanes::PartitionPlan& partition) {
+bool SourceProgress::cannot_be_fetched(const engine::PartitionPlan& partition) {
   const std::lock_guard lock(mutex_);
   const auto failed = fetches_.find(name_of(partition.topic, partition.partition));
   if (failed == fetches_.end()) return false;
@@ -155,12 +155,12 @@ void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& 
   const std::vector<bool> behind = find_behind(topics, partitions, options_.request_timeout);
   std::vector<std::size_t> stalled;
   for (std::size_t i = 0; i < partitions.size(); ++i) {
-    const lanes::PartitionCounters& counters = *partitions[i].counters;
+    const engine::PartitionCounters& counters = *partitions[i].counters;
     const std::int64_t end = counters.high_watermark.load(std::memory_order_relaxed);
-    const bool may_have_records = end == lanes::unknown_offset || end > counters.position || behind[i] ||
+    const bool may_have_records = end == engine::unknown_offset || end > counters.position || behind[i] ||
                                   cannot_be_fetched(partitions[i]);
     const bool waits =
-        partitions[i].is_read_here() && may_have_records && !lanes::partition_pauses.has(counters.blocker);
+        partitions[i].is_read_here() && may_have_records && !engine::partition_pauses.has(counters.blocker);
     watches_[i].update(waits ? 1 : 0, progress_of(counters), now);
     if (watches_[i].stuck() > 0) stalled.push_back(i);
   }
@@ -179,32 +179,32 @@ void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& 
 
 // Returns an empty string if the partition turns out to have no unconsumed records.
 std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
-                                        const lanes::PartitionPlan& partition) const {
-  const lanes::PartitionCounters& counters = *partition.counters;
-  const lanes::Blocker blocker = counters.blocker.load(std::memory_order_relaxed);
-  if (lanes::rule_for(blocker).bottleneck == lanes::Bottleneck::receiver) {
+                                        const engine::PartitionPlan& partition) const {
+  const engine::PartitionCounters& counters = *partition.counters;
+  const engine::Blocker blocker = counters.blocker.load(std::memory_order_relaxed);
+  if (engine::rule_for(blocker).bottleneck == engine::Bottleneck::receiver) {
     return "back-pressure: too many tells or asks of its shard are waiting for their receivers; the check "
            "'lanes' names a shard that does not acknowledge tells";
   }
   switch (blocker) {
-    case lanes::Blocker::recovering:
+    case engine::Blocker::recovering:
       return "its shard is waiting for the journal";
-    case lanes::Blocker::outputs_stalled:
+    case engine::Blocker::outputs_stalled:
       return "Kafka does not accept its shard's outputs: see the check 'outputs'";
-    case lanes::Blocker::turns_deferred:
+    case engine::Blocker::turns_deferred:
       return "its shard commits a note before each turn, because it has lost two hosts within a minute";
-    case lanes::Blocker::store_reads_full:
+    case engine::Blocker::store_reads_full:
       return "its records are waiting for states from the state store";
-    case lanes::Blocker::in_flight_full:
+    case engine::Blocker::in_flight_full:
       return fmt::format(
           "{} records are in flight, which is the limit (in_flight_records_max): their emitted records are "
           "not acknowledged, or their entities have stashed them",
           options_.source->in_flight_records_max);
-    case lanes::Blocker::retained_full:
+    case engine::Blocker::retained_full:
       return fmt::format(
           "its entities hold the maximum of stashed records ({} MiB, or less with a low memory limit): they "
           "must unstash them",
-          lanes::partition_retained_bytes_max / 1024 / 1024);
+          engine::partition_retained_bytes_max / 1024 / 1024);
     default:
       break;
   }
@@ -237,14 +237,14 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
   commit_watches_.resize(partitions.size(), ProgressWatch(interval + timeout_of(options_)));
   const std::lock_guard lock(mutex_);
   for (std::size_t i = 0; i < partitions.size(); ++i) {
-    const lanes::PartitionCounters& counters = *partitions[i].counters;
+    const engine::PartitionCounters& counters = *partitions[i].counters;
     const std::int64_t committed = counters.committed.load(std::memory_order_relaxed);
     // For a durable type, the group's first offset is committed only once the shard's log has a record of the
     // partition.
-    const bool has_none = options_.is_durable && committed == lanes::unknown_offset &&
+    const bool has_none = options_.is_durable && committed == engine::unknown_offset &&
                           counters.done + counters.dead_letters == 0;
     const bool waits =
-        counters.next_commit > committed && !has_none && !lanes::partition_pauses.has(counters.blocker);
+        counters.next_commit > committed && !has_none && !engine::partition_pauses.has(counters.blocker);
     ProgressWatch& watch = commit_watches_[i];
     watch.update(waits ? 1 : 0, static_cast<std::uint64_t>(committed), now);
     const std::string partition = name_of(partitions[i].topic, partitions[i].partition);
@@ -313,12 +313,12 @@ void SourceProgress::set(std::string SourceProgress::*reason, std::string text) 
 bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& partitions,
                                  Clock::time_point now) {
   std::vector<kafka::TopicPartition> asked;
-  std::vector<const lanes::PartitionCounters*> counters;
+  std::vector<const engine::PartitionCounters*> counters;
   std::vector<std::int64_t> before;  // the committed offsets before the request
   std::vector<std::uint64_t> commits;
   std::vector<GroupWatch::Found> ignored;
-  for (const lanes::PartitionPlan& plan : partitions) {
-    if (const Offset offset{plan.counters->ignored_offset.exchange(lanes::unknown_offset)};
+  for (const engine::PartitionPlan& plan : partitions) {
+    if (const Offset offset{plan.counters->ignored_offset.exchange(engine::unknown_offset)};
         offset >= Offset{0})
       ignored.push_back({name_of(plan.topic, plan.partition), offset, ""});
     // The group's offsets from before this host's first commit say nothing about current committers.

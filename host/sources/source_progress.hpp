@@ -32,7 +32,7 @@ namespace shoal::sources {
 class SourceProgress {
  public:
   using Clock = std::chrono::steady_clock;
-  using Partitions = std::vector<lanes::PartitionPlan>;
+  using Partitions = std::vector<engine::PartitionPlan>;
 
   struct Options {
     const config::Source* source = nullptr;
@@ -51,7 +51,7 @@ class SourceProgress {
   const std::shared_ptr<journal::KafkaConnections>& connections() const { return connections_; }
 
   // Notes that a partition keeps failing, has recovered, or has left this host. [any-thread]
-  void report(const lanes::PartitionEvent& issue, Clock::time_point now);
+  void report(const engine::PartitionEvent& issue, Clock::time_point now);
 
   // Notes the result of a search for new topics. `issue` is the error, or empty on success. [sources]
   void searched_topics(std::string issue, Clock::time_point now);
@@ -89,8 +89,8 @@ class SourceProgress {
   void find_stalled(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   static std::vector<bool> find_behind(kafka::TopicClient& topics, const Partitions& partitions,
                                        std::chrono::milliseconds timeout);
-  bool cannot_be_fetched(const lanes::PartitionPlan& partition);
-  std::string why_stalled(kafka::TopicClient& topics, const lanes::PartitionPlan& partition) const;
+  bool cannot_be_fetched(const engine::PartitionPlan& partition);
+  std::string why_stalled(kafka::TopicClient& topics, const engine::PartitionPlan& partition) const;
   void find_uncommitted(const Partitions& partitions, Clock::time_point now);
   void find_failing(Clock::time_point now);
   std::string why_uncommitted(Clock::time_point now) const;

@@ -17,7 +17,7 @@ constexpr std::int64_t producer_clock_skew_ms_max = 60'000;
 
 std::optional<std::int64_t> known(const std::atomic<std::int64_t>& offset) {
   const std::int64_t value = offset.load(std::memory_order_relaxed);
-  if (value == lanes::unknown_offset) return std::nullopt;
+  if (value == engine::unknown_offset) return std::nullopt;
   return value;
 }
 
@@ -26,8 +26,8 @@ void append_issue(std::string& reason, const std::string& partition, const std::
   reason.append(partition).append(": ").append(issue);
 }
 
-management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
-  const lanes::PartitionCounters& counters = *plan.counters;
+management::PartitionStatus status_of(const engine::PartitionPlan& plan) {
+  const engine::PartitionCounters& counters = *plan.counters;
   management::PartitionStatus status;
   status.topic = plan.topic;
   status.partition = plan.partition.value;
@@ -35,7 +35,7 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
   status.position = known(counters.position);
   // Only the lane updates the high watermark, so it is stale while a turn hangs.
   status.high_watermark = known(counters.high_watermark);
-  if (const auto probed = known(counters.probed_end); probed != lanes::unanswered_offset)
+  if (const auto probed = known(counters.probed_end); probed != engine::unanswered_offset)
     status.high_watermark = std::max(status.high_watermark, probed);
   const auto next_commit = known(counters.next_commit);
   // The high watermark may be slightly older than the commit position.
@@ -140,7 +140,7 @@ management::SourceStatus SourceReport::status(const Source& source) const {
   status.forwarding_cause = source.why_forwarding();
   std::int64_t lag = 0;
   bool lag_known = !source.partitions.empty();
-  for (const lanes::PartitionPlan& plan : source.partitions) {
+  for (const engine::PartitionPlan& plan : source.partitions) {
     // The completion counters are read before `in`, so that the totals never show more records completed
     // than received.
     status.done_total += plan.counters->done.load(std::memory_order_acquire);
@@ -148,7 +148,7 @@ management::SourceStatus SourceReport::status(const Source& source) const {
     status.lost_total += plan.counters->lost.load(std::memory_order_acquire);
     status.forwarded_total += plan.counters->forwarded;
     status.in_total += plan.counters->in.load(std::memory_order_acquire);
-    if (plan.counters->reading == lanes::Reading::elsewhere) continue;
+    if (plan.counters->reading == engine::Reading::elsewhere) continue;
     status.forwards_pending += plan.counters->forwards_pending;
     status.partitions.push_back(status_of(plan));
     lag_known = lag_known && status.partitions.back().lag.has_value();
@@ -175,7 +175,7 @@ void SourceReport::add_warnings(const Source& source, std::vector<management::He
   }
   const std::int64_t future_ms = process::unix_ms() + producer_clock_skew_ms_max;
   const std::lock_guard lock(source.mutex);
-  for (const lanes::PartitionPlan& plan : source.partitions) {
+  for (const engine::PartitionPlan& plan : source.partitions) {
     const std::int64_t timestamp_ms = plan.counters->gated_timestamp;
     if (!plan.is_read_here() || timestamp_ms <= future_ms) continue;
     issues.push_back({.code = "future_timestamp",

@@ -128,7 +128,7 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
 // In a cluster or a consumer group, these start offsets are not used for reading, because each partition
 // requests its offset again when it arrives. Only `lost_reason` matters: it keeps a shard with an empty log
 // closed.
-Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
+Result<std::vector<engine::PartitionPlan>> StartOffsets::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
   SHOAL_TRY(partitions, chosen(config, ranges));
@@ -142,18 +142,18 @@ Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
                                                 request_timeout));
     earliest = std::move(found);
   }
-  std::vector<lanes::PartitionPlan> plans;
+  std::vector<engine::PartitionPlan> plans;
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const auto& [topic, partition] = partitions[i];
     const auto letters = dead_letter_topic(config, topic);
-    lanes::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
-                              std::make_shared<lanes::PartitionCounters>()};
+    engine::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
+                               std::make_shared<engine::PartitionCounters>()};
     plan.offsets_name = config.offsets_name;
     plan.is_named = std::ranges::count(config.topics, topic) > 0;
     if (letters) plan.dead_letters = ctx_.outputs->get()->dead_letters.at(*letters);
     plan.lost_reason = starts[i].lost_reason;
     if (!earliest.empty() && !own[i]) plan.start_if_added = earliest[i].start;
-    plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
+    plan.counters->committed = starts[i].committed.value_or(Offset{engine::unknown_offset}).value;
     if (starts[i].is_reset) plan.counters->reset_offset = starts[i].committed->value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;
     if (arrives_later) plan.counters->forget_offsets();
@@ -180,7 +180,7 @@ void StartOffsets::give_starts(Source& source, std::uint64_t random) {
   std::unique_lock lock(source.mutex);
   if (search.partitions.empty()) {
     for (const auto& [name, one] : source.awaiting_start) {
-      const lanes::PartitionEvent& first = search.partitions.empty() ? one : search.partitions.front();
+      const engine::PartitionEvent& first = search.partitions.empty() ? one : search.partitions.front();
       if (start_of(source, one.topic, one.partition) == start_of(source, first.topic, first.partition))
         search.partitions.push_back(one);
     }
@@ -200,7 +200,7 @@ void StartOffsets::give_starts(Source& source, std::uint64_t random) {
   }
   search.retry.succeeded();
   source.start_lookup_error.clear();
-  for (const lanes::PartitionEvent& one : std::exchange(search.partitions, {})) {
+  for (const engine::PartitionEvent& one : std::exchange(search.partitions, {})) {
     const auto waits = source.awaiting_start.find(name_of(one.topic, one.partition));
     if (waits != source.awaiting_start.end() && waits->second.assignment_id == one.assignment_id)
       source.awaiting_start.erase(waits);
@@ -208,10 +208,10 @@ void StartOffsets::give_starts(Source& source, std::uint64_t random) {
 }
 
 Result<void> StartOffsets::search_starts(const Source& source) {
-  const std::vector<lanes::PartitionEvent>& searched = source.start_search.partitions;
+  const std::vector<engine::PartitionEvent>& searched = source.start_search.partitions;
   std::vector<kafka::TopicPartition> partitions;
   partitions.reserve(searched.size());
-  for (const lanes::PartitionEvent& one : searched) partitions.push_back({one.topic, one.partition});
+  for (const engine::PartitionEvent& one : searched) partitions.push_back({one.topic, one.partition});
   const config::Start start = start_of(source, partitions.front().topic, partitions.front().partition);
   SHOAL_TRY(own, own_starts(*source.config, partitions));
   SHOAL_TRY(starts, beginnings(source, partitions, own, start));
@@ -228,7 +228,7 @@ void StartOffsets::release(const Source& source) {
   ModuleOffsets::Question question{source.config->notified_module(), source.config->name, {}};
   std::vector<Offset> next;
   const std::lock_guard lock(source.mutex);
-  for (const lanes::PartitionPlan& plan : source.partitions) {
+  for (const engine::PartitionPlan& plan : source.partitions) {
     if (!plan.is_read_here()) continue;
     question.partitions.push_back({plan.topic, plan.partition});
     next.emplace_back(plan.counters->next_commit.load(std::memory_order_relaxed));
@@ -236,9 +236,9 @@ void StartOffsets::release(const Source& source) {
   if (!next.empty()) module_offsets_.release(question, next);
 }
 
-void StartOffsets::release(const Source& source, const lanes::PartitionEvent& left) {
+void StartOffsets::release(const Source& source, const engine::PartitionEvent& left) {
   const config::Source& config = *source.config;
-  const bool is_lost = left.kind == lanes::PartitionEvent::Kind::lost;
+  const bool is_lost = left.kind == engine::PartitionEvent::Kind::lost;
   if (config.notified_module().empty() || (!is_lost && left.next < Offset{0})) return;
   module_offsets_.release({config.notified_module(), config.name, {{left.topic, left.partition}}},
                           {is_lost ? Offset{SHOAL_OFFSET_UNKNOWN} : left.next});

@@ -21,9 +21,9 @@ class StartOffsets {
   // Returns the start policy of a partition.
   static config::Start start_of(const Source& source, const std::string& topic, Partition partition);
   // Returns a plan for each partition within `ranges` that the source is configured to read.
-  Result<std::vector<lanes::PartitionPlan>> plan_partitions(const Source& source,
-                                                            const std::vector<PartitionRange>& ranges,
-                                                            config::Start start);
+  Result<std::vector<engine::PartitionPlan>> plan_partitions(const Source& source,
+                                                             const std::vector<PartitionRange>& ranges,
+                                                             config::Start start);
   // Answers the lanes' requests in `source.awaiting_start`. `random` is the jitter for a retry.
   void give_starts(Source& source, std::uint64_t random);
 
@@ -31,7 +31,7 @@ class StartOffsets {
   // passes on the offsets of all partitions on this host, and the second that of a partition that has left.
   // [any-thread]
   void release(const Source& source);
-  void release(const Source& source, const lanes::PartitionEvent& left);
+  void release(const Source& source, const engine::PartitionEvent& left);
 
  private:
   // Where consuming a partition starts if the shard's own log has no offset for that partition.

@@ -13,7 +13,7 @@ namespace shoal::sources {
 
 namespace {
 
-bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
+bool is_read_of(const engine::PartitionPlan& plan, const std::string& topic) {
   return plan.topic == topic && plan.is_read_here();
 }
 
@@ -49,8 +49,8 @@ std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCou
 std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
   {
     const std::lock_guard lock(source.mutex);
-    for (const lanes::PartitionEvent& question : source.issues.questions()) {
-      if (question.kind == lanes::PartitionEvent::Kind::topic_gone)
+    for (const engine::PartitionEvent& question : source.issues.questions()) {
+      if (question.kind == engine::PartitionEvent::Kind::topic_gone)
         source.history.gone.insert(question.topic);
     }
   }
@@ -103,7 +103,7 @@ TopicWatch::Same TopicWatch::is_same(Source& source, const std::string& topic) {
   if (std::ranges::count(*found, LogAnswer::another, &LogFinding::answer) > 0) return Same::no;
   if (!source.history.gone.contains(topic)) return Same::yes;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
-    const lanes::PartitionPlan& plan = source.partitions[i];
+    const engine::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || (comparable[i] && (*found)[i].answer == LogAnswer::same)) continue;
     const auto marks = ctx_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return Same::unanswered;
@@ -122,7 +122,7 @@ std::optional<std::vector<TopicWatch::LogFinding>> TopicWatch::ask(const Source&
   std::vector<kafka::PartitionTime> times;
   std::vector<std::size_t> asked;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
-    const lanes::PartitionPlan& plan = source.partitions[i];
+    const engine::PartitionPlan& plan = source.partitions[i];
     if (!plan.is_read_here()) logs[i] = LogIdentity();
     if (!is_read_of(plan, topic)) continue;
     const Offset next{plan.counters->position.load(std::memory_order_acquire)};
@@ -157,7 +157,7 @@ bool TopicWatch::check_not_truncated(Source& source, const std::string& topic) {
   }
   bool has_grown = false;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
-    const lanes::PartitionPlan& plan = source.partitions[i];
+    const engine::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || source.history.ends[i].asked_at() == Offset{plan.counters->position})
       continue;
     source.history.ends[i] = LogIdentity();
@@ -192,7 +192,7 @@ void TopicWatch::hold_recreated_topic(Source& source, const std::string& topic) 
 void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
                                       std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
-    const lanes::PartitionPlan& plan = source.partitions[i];
+    const engine::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || lost.contains(i)) continue;
     const auto marks = ctx_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return;
@@ -226,21 +226,22 @@ void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
   }
   ctx_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
-    const lanes::PartitionPlan& plan = source.partitions[index];
-    source.send_to_reader(plan, [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
-      reader.reset_topic(topic, partition, at);
-    });
+    const engine::PartitionPlan& plan = source.partitions[index];
+    source.send_to_reader(plan,
+                          [topic, partition = plan.partition, at = start](engine::SourceReader& reader) {
+                            reader.reset_topic(topic, partition, at);
+                          });
   }
   source.set_state(Source::State::held, std::move(reason));
 }
 
 void TopicWatch::answer_questions(Source& source) {
-  std::vector<lanes::PartitionEvent> questions;
+  std::vector<engine::PartitionEvent> questions;
   {
     const std::lock_guard lock(source.mutex);
     questions = source.issues.take_questions();
   }
-  for (lanes::PartitionEvent& question : questions) {
+  for (engine::PartitionEvent& question : questions) {
     if (answer(source, question)) continue;
     const std::lock_guard lock(source.mutex);
     source.issues.ask_again(std::move(question));
@@ -255,10 +256,10 @@ bool TopicWatch::was_read(const Source& source, const std::string& topic) {
 }
 
 // Returns false if Kafka does not provide the information needed for an answer.
-bool TopicWatch::answer(Source& source, const lanes::PartitionEvent& question) {
+bool TopicWatch::answer(Source& source, const engine::PartitionEvent& question) {
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
-  if (question.kind == lanes::PartitionEvent::Kind::offset_gone) {
+  if (question.kind == engine::PartitionEvent::Kind::offset_gone) {
     const auto marks = ctx_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
     if (question.next > marks.value().high && was_read(source, question.topic)) {
@@ -284,10 +285,11 @@ bool TopicWatch::answer(Source& source, const lanes::PartitionEvent& question) {
     }
     source.issues.resolve(question);
   }
-  for (const lanes::PartitionPlan& plan : source.partitions) {
+  for (const engine::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;
-    source.send_to_reader(plan, [topic = plan.topic, partition = plan.partition, at = verdict.at](
-                                    lanes::SourceReader& reader) { reader.resume_at(topic, partition, at); });
+    source.send_to_reader(
+        plan, [topic = plan.topic, partition = plan.partition,
+               at = verdict.at](engine::SourceReader& reader) { reader.resume_at(topic, partition, at); });
   }
   return true;
 }

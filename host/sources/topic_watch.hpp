@@ -44,7 +44,7 @@ class TopicWatch {
                           const std::map<std::size_t, Offset>& starts, std::string reason) const;
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
-  bool answer(Source& source, const lanes::PartitionEvent& question);
+  bool answer(Source& source, const engine::PartitionEvent& question);
 
   const SourceContext& ctx_;
   TopicFinder& finder_;

@@ -147,7 +147,7 @@ class FileShardLogs final : public ShardLogs {
         budget_(std::move(budget)),
         memory_(memory) {}
 
-  Result<void> give(lanes::Lane& lane) override {
+  Result<void> give(engine::Lane& lane) override {
     SHOAL_TRY(log, start_log(log_segment_bytes, lane.waker(), &memory_));
     lane.use_log(std::move(log));
     return success();

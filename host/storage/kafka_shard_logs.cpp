@@ -167,10 +167,10 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
       std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)));
 }
 
-Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
+Result<void> KafkaShardLogs::give(engine::Lane& lane) {
   SHOAL_TRY(log, make_log(lane.waker(), memory_));
   monitor_->on_cut([&lane](const journal::LogShard& shard) {
-    lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
+    lane.put([shard](engine::Lane& self) { self.make_checkpoint(shard); });
   });
   lane_wakers_.push_back(lane.waker());
   lane.use_log(std::move(log));

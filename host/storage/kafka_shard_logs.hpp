@@ -33,7 +33,7 @@ class KafkaShardLogs final : public ShardLogs {
                                                         JournalMemory* memory = nullptr);
   ~KafkaShardLogs() override;
 
-  Result<void> give(lanes::Lane& lane) override;
+  Result<void> give(engine::Lane& lane) override;
   void start(const config::Config& config) override;
   void begin_claim() override;
   Result<void> check_claim() const override;

@@ -49,32 +49,32 @@ void LaneStores::sweep_every(std::chrono::milliseconds interval) {
   });
 }
 
-void LaneStores::give(lanes::Lane& lane, std::size_t unwritten_bytes_max) {
+void LaneStores::give(engine::Lane& lane, std::size_t unwritten_bytes_max) {
   journal::StoreThreadOptions options;
   options.wake = lane.waker();
   options.sweeper = &sweeper_;
   lane.use_store(std::make_unique<journal::StoreThread>(*store_, std::move(options)), unwritten_bytes_max);
 }
 
-management::StateStoreStatus LaneStores::status(const lanes::LaneGroup& lanes) const {
+management::StateStoreStatus LaneStores::status(const engine::LaneGroup& lanes) const {
   const journal::StoreSize size = store_->size();
   management::StateStoreStatus status;
   status.beginning = name_of(beginning_);
   status.entities = size.entities;
   status.disk_bytes = size.disk_bytes;
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    const engine::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
     status.backlog_bytes += counters.store_backlog_bytes.load(std::memory_order_relaxed);
     status.rebuilds_total += counters.store_rebuilds.load(std::memory_order_relaxed);
   }
   return status;
 }
 
-std::string LaneStores::issue(const lanes::LaneGroup& lanes) const {
+std::string LaneStores::issue(const engine::LaneGroup& lanes) const {
   std::string cause;
   std::uint64_t backlog_bytes = 0;
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    const engine::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
     if (counters.store_stuck.load(std::memory_order_relaxed) != 0) cause = counters.store_stuck_cause.text();
     backlog_bytes += counters.store_backlog_bytes.load(std::memory_order_relaxed);
   }

@@ -27,13 +27,13 @@ class LaneStores {
   void sweep_every(std::chrono::milliseconds interval);
   // `unwritten_bytes_max` limits the states that the lane buffers while the store cannot be written.
   // Requires: the lane has not been started and has no types yet; this object outlives the lane.
-  void give(lanes::Lane& lane, std::size_t unwritten_bytes_max);
+  void give(engine::Lane& lane, std::size_t unwritten_bytes_max);
 
   // [any-thread]
-  management::StateStoreStatus status(const lanes::LaneGroup& lanes) const;
+  management::StateStoreStatus status(const engine::LaneGroup& lanes) const;
   journal::StateStore& store() const { return *store_; }
   // Describes the problem if writes to the store are failing, and otherwise returns an empty string.
-  std::string issue(const lanes::LaneGroup& lanes) const;
+  std::string issue(const engine::LaneGroup& lanes) const;
 
  private:
   LaneStores(std::filesystem::path directory, journal::OpenedStore opened);

@@ -11,15 +11,15 @@ namespace shoal::control {
 
 constexpr std::uint64_t slow_log_ms = 5'000;
 
-std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
+std::string journal_issue(const engine::LaneGroup& lanes, const std::optional<std::string>& topics,
                           ClosedShards reported) {
   std::uint64_t closed = 0;
   std::string failure;
   std::optional<std::string> full_cause;
   std::uint64_t delay_ms = 0;
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
-    lanes::ShardFailures::Summary failures = counters.shard_failures.summary();
+    const engine::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    engine::ShardFailures::Summary failures = counters.shard_failures.summary();
     closed += reported == ClosedShards::all ? counters.shards_closed.load() : failures.count;
     if (failure.empty()) failure = std::move(failures.example);
     if (counters.log_full.load(std::memory_order_relaxed) != 0) full_cause = counters.log_full_cause.text();
@@ -47,13 +47,13 @@ std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std
   return text;
 }
 
-management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
-                                                 const lanes::TypeDirectory& types) {
+management::Severity standalone_journal_severity(const engine::LaneGroup& lanes,
+                                                 const engine::TypeDirectory& types) {
   std::uint64_t closed = 0;
   std::uint64_t damaged = 0;
   bool is_blocked = false;
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    const engine::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
     if (counters.log_broken != 0) return management::Severity::fatal;
     closed += counters.shards_closed;
     damaged += counters.shards_damaged;
@@ -62,7 +62,7 @@ management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
   }
   std::uint64_t shards = 0;
   for (const auto& type : types.all()) {
-    if (type->durability != lanes::Durability::none) shards += type->shard_count;
+    if (type->durability != engine::Durability::none) shards += type->shard_count;
   }
   if (is_blocked || (closed > 0 && closed >= shards)) return management::Severity::unready;
   return closed > damaged ? management::Severity::starting : management::Severity::unhealthy;

@@ -30,7 +30,7 @@ class ShardLogs {
   virtual ~ShardLogs() = default;
 
   // Gives a lane its logs. Requires: the lane has not been started.
-  virtual Result<void> give(lanes::Lane& lane) = 0;
+  virtual Result<void> give(engine::Lane& lane) = 0;
   // Starts to prepare the journal. The functions below require this one. Requires: all lanes have their logs.
   virtual void start(const config::Config&) {}
   // Lets a standalone host claim a journal that `Journal::open_shard_logs` could not lock. Its shards open
@@ -74,11 +74,11 @@ enum class ClosedShards : std::uint8_t {
 // Describes a problem with the journal. Returns an empty string if every durable shard has a writable log and
 // Kafka accepts the shards' outputs. `topics` describes problems with the journal topics, and is nullopt for
 // file logs. [any-thread]
-std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
+std::string journal_issue(const engine::LaneGroup& lanes, const std::optional<std::string>& topics,
                           ClosedShards reported);
 // Returns the severity of such a problem on a standalone host. In a cluster, sharding decides whether this
 // host is to blame. [any-thread]
-management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
-                                                 const lanes::TypeDirectory& types);
+management::Severity standalone_journal_severity(const engine::LaneGroup& lanes,
+                                                 const engine::TypeDirectory& types);
 
 }  // namespace shoal::control

@@ -34,19 +34,19 @@ struct MarkPlace {
 struct ReadMarks {
   MarkPlace place;
   std::uint32_t shard_count = 0;  // the partitions that the topic needs
-  std::vector<lanes::EmitStreamId> streams;
+  std::vector<engine::EmitStreamId> streams;
 };
 
 struct Transaction {
   // The emits of a batch with the indexes [first, end).
   struct Slice {
-    std::shared_ptr<const lanes::EmitBatch> batch;
+    std::shared_ptr<const engine::EmitBatch> batch;
     std::size_t first = 0;
     std::size_t end = 0;
   };
   // All emits of one shard's log records from its previous mark up to `mark`.
   struct Part {
-    lanes::EmitStreamId stream;
+    engine::EmitStreamId stream;
     MarkPlace place;
     journal::Sequence mark;
     std::vector<Slice> slices;
@@ -72,9 +72,9 @@ using Request = std::variant<InitProducer, Fence, ReadMarks, Transaction>;
 
 // An emit that Kafka has refused, because of that emit or of another one in the same produce request.
 struct Refusal {
-  lanes::EmitStreamId stream;
+  engine::EmitStreamId stream;
   journal::Sequence sequence;
-  lanes::OutputIndex output = 0;
+  engine::OutputIndex output = 0;
   std::size_t at = 0;  // its index in its batch; only a probe tells the emits of a log record apart
 };
 

@@ -52,7 +52,7 @@ Result<void> TransactionClient::run(const ReadMarks& request, Outcome& outcome) 
   SHOAL_TRYV(check_mark_topic(request));
   std::vector<kafka::TopicPartition> partitions;
   partitions.reserve(request.streams.size());
-  for (const lanes::EmitStreamId& stream : request.streams)
+  for (const engine::EmitStreamId& stream : request.streams)
     partitions.push_back(
         {request.place.topic, Partition{static_cast<std::int32_t>(stream.shard.shard.value)}});
   SHOAL_TRY(offsets, topics_->committed(request.place.group, partitions, request_timeout));
@@ -94,21 +94,22 @@ Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome
 }
 
 // The sink of a recovered emit may have been added again since the lane submitted the emit.
-lanes::OutboxRecord TransactionClient::emit_at(const lanes::EmitBatch& batch, std::size_t at) {
-  const lanes::OutboxRecord emit = batch.emits.record_at(at, headers_);
-  if (emit.output != lanes::foreign_sink) return emit;
-  lanes::OutboxRecord found = emit;
-  found.output = outputs_.names.find_logged(to_view(found.take_foreign_sink())).value_or(lanes::foreign_sink);
-  return found.output == lanes::foreign_sink ? emit : found;
+engine::OutboxRecord TransactionClient::emit_at(const engine::EmitBatch& batch, std::size_t at) {
+  const engine::OutboxRecord emit = batch.emits.record_at(at, headers_);
+  if (emit.output != engine::foreign_sink) return emit;
+  engine::OutboxRecord found = emit;
+  found.output =
+      outputs_.names.find_logged(to_view(found.take_foreign_sink())).value_or(engine::foreign_sink);
+  return found.output == engine::foreign_sink ? emit : found;
 }
 
 // A record for a missing topic would block the transaction until it times out.
 Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Outcome& outcome) {
   for (const auto& [batch, first, end] : part.slices) {
     for (std::size_t at = first; at < end; ++at) {
-      lanes::OutputIndex output = batch->emits.output_at(at);
-      if (output == lanes::foreign_sink) output = emit_at(*batch, at).output;
-      if (output == lanes::foreign_sink) {
+      engine::OutputIndex output = batch->emits.output_at(at);
+      if (output == engine::foreign_sink) output = emit_at(*batch, at).output;
+      if (output == engine::foreign_sink) {
         outcome.refusals.push_back({part.stream, batch->sequences[at], output, at});
         return error(ErrorCode::not_found,
                      "there is no sink or dead-letter topic '{}': add it to the application",
@@ -132,7 +133,7 @@ Result<void> TransactionClient::send(const Transaction& request) {
     journal::Sequence previous;
     for (const auto& [batch, first, end] : part.slices) {
       for (std::size_t at = first; at < end; ++at) {
-        const lanes::OutboxRecord emit = emit_at(*batch, at);
+        const engine::OutboxRecord emit = emit_at(*batch, at);
         const journal::Sequence sequence = batch->sequences[at];
         const bool begins_record = std::exchange(previous, sequence) != sequence;
         if ((begins_record && request.is_probe) || request.waits_before(at)) SHOAL_TRYV(producer_->flush());
@@ -161,7 +162,7 @@ Result<void> TransactionClient::add_marks(const Transaction& request) {
   return success();
 }
 
-Error TransactionClient::refusal_of(lanes::OutputIndex output, const Error& cause) const {
+Error TransactionClient::refusal_of(engine::OutputIndex output, const Error& cause) const {
   return error(cause.code, "Kafka refuses an output to topic {}: {}", outputs_.topics[output], cause.message);
 }
 

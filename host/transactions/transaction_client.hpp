@@ -21,7 +21,7 @@ namespace shoal::transactions {
 class TransactionClient {
  public:
   struct Outputs {
-    lanes::SinkNames names;
+    engine::SinkNames names;
     std::vector<std::string> topics;  // by OutputIndex
   };
   struct Options {
@@ -44,11 +44,11 @@ class TransactionClient {
   Result<void> run(const ReadMarks& request, Outcome& outcome);
   Result<void> run(const Transaction& request, Outcome& outcome);
   Result<void> check_mark_topic(const ReadMarks& request);
-  lanes::OutboxRecord emit_at(const lanes::EmitBatch& batch, std::size_t at);
+  engine::OutboxRecord emit_at(const engine::EmitBatch& batch, std::size_t at);
   Result<void> check_outputs(const Transaction::Part& part, Outcome& outcome);
   Result<void> send(const Transaction& request);
   Result<void> add_marks(const Transaction& request);
-  Error refusal_of(lanes::OutputIndex output, const Error& cause) const;
+  Error refusal_of(engine::OutputIndex output, const Error& cause) const;
 
   const Options options_;
   Outputs outputs_;  // as of the start of the current transaction

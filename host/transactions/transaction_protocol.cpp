@@ -14,23 +14,23 @@ namespace shoal::transactions {
 namespace {
 
 using journal::Sequence;
-using Event = lanes::TransactionEvent;
+using Event = engine::TransactionEvent;
 
 constexpr std::int64_t ns_per_ms = 1'000'000;
-constexpr lanes::Backoff producer_pauses{100, 2'000};
-constexpr lanes::Backoff stream_pauses{1'000, 30'000};
+constexpr engine::Backoff producer_pauses{100, 2'000};
+constexpr engine::Backoff stream_pauses{1'000, 30'000};
 // A single failure is routine: it happens whenever the next home of one of the shards fences this host.
 constexpr std::uint32_t producer_failures_tolerated = 1;
 constexpr std::size_t fenced_ids_max = 16;
 constexpr std::size_t probe_emits_max = 256;
 
 // Returns the index of the batch's first emit whose log record follows `sequence`.
-std::size_t first_after(const lanes::EmitBatch& batch, Sequence sequence) {
+std::size_t first_after(const engine::EmitBatch& batch, Sequence sequence) {
   return static_cast<std::size_t>(std::ranges::upper_bound(batch.sequences, sequence) -
                                   batch.sequences.begin());
 }
 
-lanes::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome) {
+engine::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome) {
   if (outcome.refusals.size() > 1 || (outcome.has_begun && !request.is_probe)) return {};
   const Refusal& refusal = outcome.refusals.front();
   for (const auto& [batch, first, end] :
@@ -41,7 +41,7 @@ lanes::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome
   return {};
 }
 
-std::string why_beyond_log(const lanes::EmitStream& stream, const MarkPlace& place, Sequence mark) {
+std::string why_beyond_log(const engine::EmitStream& stream, const MarkPlace& place, Sequence mark) {
   return fmt::format(
       "Kafka has committed its outputs up to log record {}, but this log has sent none beyond {}, so the "
       "journal was restored from a backup, or another host uses a copy of it; if no such host is running, "
@@ -50,7 +50,7 @@ std::string why_beyond_log(const lanes::EmitStream& stream, const MarkPlace& pla
       mark.value, stream.mark_max.value, place.group, place.topic, stream.id.shard.shard.value);
 }
 
-std::string why_out_of_date(const lanes::EmitStream& stream, const MarkPlace& place) {
+std::string why_out_of_date(const engine::EmitStream& stream, const MarkPlace& place) {
   return fmt::format(
       "group {} has lost the mark that tells whether its last transaction was committed; if that lasts, "
       "restart the broker that coordinates the group; if its offsets were deleted or have expired, "
@@ -63,7 +63,7 @@ std::string why_out_of_date(const lanes::EmitStream& stream, const MarkPlace& pl
 // --- The lanes' calls
 
 // The group's name contains the journal's id, so that a new journal never sees the marks of an old one.
-void TransactionProtocol::open(lanes::EmitStream stream) {
+void TransactionProtocol::open(engine::EmitStream stream) {
   const std::string journal = journal::hex(std::span(stream.journal).first(stream.journal.size() / 2));
   MarkPlace place{mark_group_prefix(options_.prefix) + journal, options_.prefix + stream.type};
   const journal::LogShard shard = stream.id.shard;
@@ -71,13 +71,13 @@ void TransactionProtocol::open(lanes::EmitStream stream) {
   has_news_ = true;
 }
 
-void TransactionProtocol::producer_logged(const lanes::EmitStreamId& id,
+void TransactionProtocol::producer_logged(const engine::EmitStreamId& id,
                                           const std::string& transactional_id) {
   if (Stream* stream = find(id)) stream->logged = transactional_id;
   has_news_ = true;
 }
 
-void TransactionProtocol::ownership_proven(const lanes::EmitStreamId& id) {
+void TransactionProtocol::ownership_proven(const engine::EmitStreamId& id) {
   Stream* stream = find(id);
   if (stream == nullptr) return;
   const Sequence mark = std::exchange(stream->foreign_mark, std::nullopt).value();
@@ -87,8 +87,8 @@ void TransactionProtocol::ownership_proven(const lanes::EmitStreamId& id) {
   has_news_ = true;
 }
 
-void TransactionProtocol::submit(const lanes::EmitStreamId& id,
-                                 std::shared_ptr<const lanes::EmitBatch> batch) {
+void TransactionProtocol::submit(const engine::EmitStreamId& id,
+                                 std::shared_ptr<const engine::EmitBatch> batch) {
   Stream* stream = find(id);
   if (stream == nullptr) return;
   queued_bytes_ += batch->bytes();
@@ -100,8 +100,8 @@ void TransactionProtocol::submit(const lanes::EmitStreamId& id,
     advance(*stream, *stream->mark);
 }
 
-void TransactionProtocol::resubmit(const lanes::EmitStreamId& id,
-                                   std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) {
+void TransactionProtocol::resubmit(const engine::EmitStreamId& id,
+                                   std::vector<std::shared_ptr<const engine::EmitBatch>> batches) {
   Stream* stream = find(id);
   if (stream == nullptr) return;
   stream->batches.assign(batches.begin(), batches.end());
@@ -114,12 +114,12 @@ void TransactionProtocol::resubmit(const lanes::EmitStreamId& id,
   has_news_ = true;
 }
 
-void TransactionProtocol::expedite(const lanes::EmitStreamId& id) {
+void TransactionProtocol::expedite(const engine::EmitStreamId& id) {
   if (Stream* stream = find(id)) stream->is_expedited = true;
   has_news_ = true;
 }
 
-void TransactionProtocol::close(const lanes::EmitStreamId& id) {
+void TransactionProtocol::close(const engine::EmitStreamId& id) {
   if (find(id) == nullptr) return;
   streams_.erase(id.shard);
   if (retry_.failures > 0) notify_streams();
@@ -129,7 +129,7 @@ std::vector<Event> TransactionProtocol::take_events(LaneIndex lane) {
   return std::exchange(events_[lane.value], {});
 }
 
-TransactionProtocol::Stream* TransactionProtocol::find(const lanes::EmitStreamId& id) {
+TransactionProtocol::Stream* TransactionProtocol::find(const engine::EmitStreamId& id) {
   const auto found = streams_.find(id.shard);
   return found != streams_.end() && found->second.spec.id == id ? &found->second : nullptr;
 }
@@ -184,7 +184,7 @@ std::optional<Request> TransactionProtocol::next_transaction(std::int64_t now_ns
   for (auto& [shard, stream] : streams_) {
     if (!stream.mark || stream.logged != producer_ || stream.batches.empty()) continue;
     if (stream.is_suspect()) {
-      const lanes::EmitBatch& batch = *stream.batches.front();
+      const engine::EmitBatch& batch = *stream.batches.front();
       const bool is_at_refused = batch.sequences[first_after(batch, *stream.mark)] == stream.refused;
       if (suspect == nullptr && (!is_at_refused || is_due(stream.refusal.at_ns, now_ns))) suspect = &stream;
       continue;

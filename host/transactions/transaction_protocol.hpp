@@ -25,7 +25,7 @@ namespace shoal::transactions {
 inline std::string transactional_id_prefix(const std::string& prefix) { return prefix + "producer-"; }
 inline std::string mark_group_prefix(const std::string& prefix) { return prefix + "marks-"; }
 
-class TransactionProtocol final : public lanes::TransactionPort {
+class TransactionProtocol final : public engine::TransactionPort {
  public:
   struct Options {
     std::string prefix;  // of the topics, groups and transactional ids
@@ -41,15 +41,15 @@ class TransactionProtocol final : public lanes::TransactionPort {
   explicit TransactionProtocol(Options options)
       : options_(std::move(options)), events_(options_.lane_count) {}
 
-  void open(lanes::EmitStream stream) override;
-  void producer_logged(const lanes::EmitStreamId& id, const std::string& transactional_id) override;
-  void ownership_proven(const lanes::EmitStreamId& id) override;
-  void submit(const lanes::EmitStreamId& id, std::shared_ptr<const lanes::EmitBatch> batch) override;
-  void resubmit(const lanes::EmitStreamId& id,
-                std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) override;
-  void expedite(const lanes::EmitStreamId& id) override;
-  void close(const lanes::EmitStreamId& id) override;
-  std::vector<lanes::TransactionEvent> take_events(LaneIndex lane) override;
+  void open(engine::EmitStream stream) override;
+  void producer_logged(const engine::EmitStreamId& id, const std::string& transactional_id) override;
+  void ownership_proven(const engine::EmitStreamId& id) override;
+  void submit(const engine::EmitStreamId& id, std::shared_ptr<const engine::EmitBatch> batch) override;
+  void resubmit(const engine::EmitStreamId& id,
+                std::vector<std::shared_ptr<const engine::EmitBatch>> batches) override;
+  void expedite(const engine::EmitStreamId& id) override;
+  void close(const engine::EmitStreamId& id) override;
+  std::vector<engine::TransactionEvent> take_events(LaneIndex lane) override;
 
   // Returns the next request, or null if none is due. Requires: the previous request is complete.
   std::shared_ptr<const Request> next(std::int64_t now_ns);
@@ -71,7 +71,7 @@ class TransactionProtocol final : public lanes::TransactionPort {
     void back_off(std::int64_t now_ns);  // after a failure of a stream
   };
   struct Stream {
-    lanes::EmitStream spec;
+    engine::EmitStream spec;
     MarkPlace place;
     std::optional<journal::Sequence> mark{};  // empty until it is read, and while a commit is in doubt
     journal::Sequence committed{};            // the highest mark that was ever known
@@ -79,7 +79,7 @@ class TransactionProtocol final : public lanes::TransactionPort {
     std::string logged{};
     // A mark beyond the log, until the lane has shown that no later owner of the log can have committed it.
     std::optional<journal::Sequence> foreign_mark{};
-    std::deque<std::shared_ptr<const lanes::EmitBatch>> batches{};  // those with emits above the mark
+    std::deque<std::shared_ptr<const engine::EmitBatch>> batches{};  // those with emits above the mark
     std::size_t bytes = 0;
     bool is_expedited = false;
     // Up to this log record, the stream has its own transactions, since Kafka may refuse one of its emits.
@@ -94,7 +94,7 @@ class TransactionProtocol final : public lanes::TransactionPort {
     bool is_suspect() const { return *mark < suspect_through; }
   };
 
-  Stream* find(const lanes::EmitStreamId& id);
+  Stream* find(const engine::EmitStreamId& id);
   bool is_due(std::int64_t at_ns, std::int64_t now_ns);
   std::optional<Request> choose(std::int64_t now_ns);
   std::optional<Request> next_recovery(std::int64_t now_ns);
@@ -111,11 +111,12 @@ class TransactionProtocol final : public lanes::TransactionPort {
   void set_reason(const Stream& stream, Retry& retry, const std::string& reason) const;
   void advance(Stream& stream, journal::Sequence mark);
   void notify_streams();
-  void notify(lanes::TransactionEvent event);
+  void notify(engine::TransactionEvent event);
 
   Options options_;
   std::map<journal::LogShard, Stream> streams_;
-  std::vector<std::vector<lanes::TransactionEvent>> events_;  // by lane; the lanes' back-pressure bounds them
+  std::vector<std::vector<engine::TransactionEvent>>
+      events_;  // by lane; the lanes' back-pressure bounds them
   std::shared_ptr<const Request> running_;
   std::string producer_;  // the transactional id; empty if the host has no usable producer
   std::uint64_t producers_made_ = 0;

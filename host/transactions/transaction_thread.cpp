@@ -123,38 +123,38 @@ void TransactionThread::call(const std::function<void(TransactionProtocol&)>& wi
   if (has_news) shared_->changed.notify_all();
 }
 
-void TransactionThread::open(lanes::EmitStream stream) {
+void TransactionThread::open(engine::EmitStream stream) {
   call([&](TransactionProtocol& protocol) { protocol.open(std::move(stream)); });
 }
 
-void TransactionThread::producer_logged(const lanes::EmitStreamId& stream,
+void TransactionThread::producer_logged(const engine::EmitStreamId& stream,
                                         const std::string& transactional_id) {
   call([&](TransactionProtocol& protocol) { protocol.producer_logged(stream, transactional_id); });
 }
 
-void TransactionThread::ownership_proven(const lanes::EmitStreamId& stream) {
+void TransactionThread::ownership_proven(const engine::EmitStreamId& stream) {
   call([&](TransactionProtocol& protocol) { protocol.ownership_proven(stream); });
 }
 
-void TransactionThread::submit(const lanes::EmitStreamId& stream,
-                               std::shared_ptr<const lanes::EmitBatch> batch) {
+void TransactionThread::submit(const engine::EmitStreamId& stream,
+                               std::shared_ptr<const engine::EmitBatch> batch) {
   call([&](TransactionProtocol& protocol) { protocol.submit(stream, std::move(batch)); });
 }
 
-void TransactionThread::resubmit(const lanes::EmitStreamId& stream,
-                                 std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) {
+void TransactionThread::resubmit(const engine::EmitStreamId& stream,
+                                 std::vector<std::shared_ptr<const engine::EmitBatch>> batches) {
   call([&](TransactionProtocol& protocol) { protocol.resubmit(stream, std::move(batches)); });
 }
 
-void TransactionThread::expedite(const lanes::EmitStreamId& stream) {
+void TransactionThread::expedite(const engine::EmitStreamId& stream) {
   call([&](TransactionProtocol& protocol) { protocol.expedite(stream); });
 }
 
-void TransactionThread::close(const lanes::EmitStreamId& stream) {
+void TransactionThread::close(const engine::EmitStreamId& stream) {
   call([&](TransactionProtocol& protocol) { protocol.close(stream); });
 }
 
-std::vector<lanes::TransactionEvent> TransactionThread::take_events(LaneIndex lane) {
+std::vector<engine::TransactionEvent> TransactionThread::take_events(LaneIndex lane) {
   std::atomic<bool>& has_events = shared_->has_events[lane.value];
   if (!has_events.load(std::memory_order_acquire)) return {};
   const std::lock_guard lock(shared_->mutex);

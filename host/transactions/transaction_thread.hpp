@@ -16,7 +16,7 @@
 
 namespace shoal::transactions {
 
-class TransactionThread final : public lanes::TransactionPort {
+class TransactionThread final : public engine::TransactionPort {
  public:
   using Clock = std::chrono::steady_clock;
   // Executes a request. It must own everything that it uses, since it may outlive the host's other parts.
@@ -40,16 +40,16 @@ class TransactionThread final : public lanes::TransactionPort {
   // Replaces the thread if its request has exceeded `request_timeout`. Call it periodically. [control]
   void check(Clock::time_point now);
 
-  void open(lanes::EmitStream stream) override;
-  void producer_logged(const lanes::EmitStreamId& stream, const std::string& transactional_id) override;
-  void ownership_proven(const lanes::EmitStreamId& stream) override;
-  void submit(const lanes::EmitStreamId& stream, std::shared_ptr<const lanes::EmitBatch> batch) override;
-  void resubmit(const lanes::EmitStreamId& stream,
-                std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) override;
-  void expedite(const lanes::EmitStreamId& stream) override;
-  void close(const lanes::EmitStreamId& stream) override;
+  void open(engine::EmitStream stream) override;
+  void producer_logged(const engine::EmitStreamId& stream, const std::string& transactional_id) override;
+  void ownership_proven(const engine::EmitStreamId& stream) override;
+  void submit(const engine::EmitStreamId& stream, std::shared_ptr<const engine::EmitBatch> batch) override;
+  void resubmit(const engine::EmitStreamId& stream,
+                std::vector<std::shared_ptr<const engine::EmitBatch>> batches) override;
+  void expedite(const engine::EmitStreamId& stream) override;
+  void close(const engine::EmitStreamId& stream) override;
   // Takes no lock if there are no events.
-  std::vector<lanes::TransactionEvent> take_events(LaneIndex lane) override;
+  std::vector<engine::TransactionEvent> take_events(LaneIndex lane) override;
 
  private:
   struct Shared;

@@ -75,7 +75,7 @@ ActivateFigures measure_activate(const LocalLanes::Options& options) {
   };
   const Growth floor = measure(fill_map, [] { mi_collect(true); });
   LocalLanes lanes(options);
-  lanes::Message message = lanes.make("counter", id_of(0), "add", "1");
+  engine::Message message = lanes.make("counter", id_of(0), "add", "1");
   Sender sender(lanes);
   lanes.wait_until_run();
   const auto make_all = [&] {
@@ -103,14 +103,14 @@ Figures measure_growth_pause(LocalLanes::Options options, std::uint32_t entities
   options.shards = 1;
   options.journal = std::filesystem::temp_directory_path() / ("shoal-growth-" + std::to_string(::getpid()));
   std::filesystem::create_directory(options.journal);
-  options.policy.durability = lanes::Durability::state;
+  options.policy.durability = engine::Durability::state;
   options.policy.passivate_after = std::chrono::hours(1);
   options.policy.active_max = entities + entities / 2;
-  options.policy.eviction = lanes::EvictionPolicy::tinylfu;
+  options.policy.eviction = engine::EvictionPolicy::tinylfu;
   options.policy.remembered_starts_a_second = 1;
   {
     LocalLanes lanes(options);
-    lanes::Message message = lanes.make("counter", id_of(0), "add", "1");
+    engine::Message message = lanes.make("counter", id_of(0), "add", "1");
     Sender sender(lanes);
     lanes.wait_until_run();
     const auto activate = [&](std::uint32_t first, std::uint32_t end) {

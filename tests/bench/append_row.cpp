@@ -20,7 +20,7 @@ namespace shoal::bench {
 namespace {
 
 constexpr std::uint32_t shard_count = 16;
-constexpr std::uint64_t batch_events = lanes::SourceReader::batch_records_max;
+constexpr std::uint64_t batch_events = engine::SourceReader::batch_records_max;
 constexpr std::uint64_t batches_held_max = 64;
 constexpr std::uint64_t rocksdb_events_max = 500'000;
 
@@ -45,7 +45,7 @@ class FullLane {
       writer_.append(shard, turn_);
     }
     bytes_since_[shard] += batch_events * journal::encoded_bytes(turn_);
-    if (bytes_since_[shard] >= lanes::checkpoint_bytes_default) {
+    if (bytes_since_[shard] >= engine::checkpoint_bytes_default) {
       const journal::Sequence begin = writer_.append(shard, journal::CheckpointBegin{});
       writer_.append(shard, journal::CheckpointPart{});
       writer_.append(shard, journal::CheckpointEnd{begin});

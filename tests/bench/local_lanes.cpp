@@ -65,15 +65,15 @@ LocalLanes::LocalLanes(const Options& options) : options_(options), directory_(n
   registry_ = std::make_unique<modules::Registry>(std::move(registry));
   const auto loaded = registry_->load(options.module, {}, {});
   if (!loaded) fail(loaded.error().message);
-  std::vector<lanes::Lane*> all;
+  std::vector<engine::Lane*> all;
   for (std::uint32_t index = 0; index < options.lanes; ++index) {
-    lanes::Lane::Options lane;
+    engine::Lane::Options lane;
     lane.index = LaneIndex{index};
     lane.lane_count = options.lanes;
     lane.spin = options.spin;
     lane.random_seed = index;
     lane.host_number = 1;
-    lanes_.push_back(lanes::make_lane(std::move(lane)));
+    lanes_.push_back(engine::make_lane(std::move(lane)));
     all.push_back(lanes_.back().get());
     if (storage_ != nullptr) lanes_.back()->use_log(start_log(*storage_, lanes_.back()->waker()));
     if (options.store == nullptr) continue;
@@ -96,35 +96,35 @@ LocalLanes::~LocalLanes() {
 }
 
 void LocalLanes::open(std::string_view type) {
-  lanes::TypePlan plan;
-  plan.placement = std::make_shared<lanes::Placement>(options_.shards, kafka::partition_of);
+  engine::TypePlan plan;
+  plan.placement = std::make_shared<engine::Placement>(options_.shards, kafka::partition_of);
   for (std::uint32_t shard = 0; shard < options_.shards; ++shard)
     plan.placement->set_lane(ShardId{shard}, LaneIndex{lane_of(ShardId{shard})});
   plan.type = registry_->find_type(type);
   plan.policy = options_.policy;
   const bool is_durable = storage_ != nullptr && plan.type->behaviour.event_count() > 0;
-  if (options_.store != nullptr) plan.policy.durability = lanes::Durability::state;
-  if (is_durable) plan.policy.durability = lanes::Durability::events;
+  if (options_.store != nullptr) plan.policy.durability = engine::Durability::state;
+  if (is_durable) plan.policy.durability = engine::Durability::events;
   placements_[plan.type->number] = plan.placement;
-  plan.rollout = rollouts_[plan.type->number] = std::make_shared<lanes::TypeRollout>(lane_count());
+  plan.rollout = rollouts_[plan.type->number] = std::make_shared<engine::TypeRollout>(lane_count());
   for (const auto& lane : lanes_) {
-    lane->put([plan](lanes::Lane& opened) { opened.open_type(plan); });
+    lane->put([plan](engine::Lane& opened) { opened.open_type(plan); });
   }
   roll_out({plan.type});
 }
 
 void LocalLanes::roll_out(modules::Rollout rollout) {
-  const lanes::TypeNumber type = rollout.old_type->number;
+  const engine::TypeNumber type = rollout.old_type->number;
   if (rollout.new_type) {  // a host puts every replacement on trial
     rollout.trial = modules::Rollout::Trial::of_new;
     if (modules::can_fall_back(*rollout.new_type, *rollout.old_type)) rollout.fallback = rollout.old_type;
   }
-  lanes::TypeRollout& shown = *rollouts_.at(type);
+  engine::TypeRollout& shown = *rollouts_.at(type);
   const auto shared = std::make_shared<const modules::Rollout>(std::move(rollout));
-  shown.set(shared, lanes::known_type_of(*shared, nullptr));
+  shown.set(shared, engine::known_type_of(*shared, nullptr));
   for (const auto& lane : lanes_) {
     lane->put(
-        [type, shared, number = shown.number()](lanes::Lane& self) { self.roll_out(type, shared, number); });
+        [type, shared, number = shown.number()](engine::Lane& self) { self.roll_out(type, shared, number); });
   }
 }
 
@@ -139,8 +139,8 @@ void LocalLanes::begin_replacement(std::string_view type) {
 }
 
 bool LocalLanes::try_end_replacement(std::string_view type) {
-  const lanes::TypeRollout& shown = *rollouts_.at(this->type(type).number);
-  const lanes::RolloutProgress progress = shown.progress();
+  const engine::TypeRollout& shown = *rollouts_.at(this->type(type).number);
+  const engine::RolloutProgress progress = shown.progress();
   if (!progress.stuck.empty()) fail("an entity is stuck: " + progress.stuck.front().reason);
   if (!progress.is_applied || progress.finished_shards.size() < options_.shards) return false;
   roll_out({shown.current()->new_type});
@@ -158,9 +158,9 @@ std::string LocalLanes::id_on(std::uint32_t lane, std::string_view prefix) const
   }
 }
 
-lanes::Message LocalLanes::make(std::string_view type, std::string_view id, std::string_view message,
-                                std::string body) const {
-  lanes::Message made;
+engine::Message LocalLanes::make(std::string_view type, std::string_view id, std::string_view message,
+                                 std::string body) const {
+  engine::Message made;
   const modules::EntityType& known = this->type(type);
   made.type = known.number;
   made.shard = shard_of(id);
@@ -170,18 +170,18 @@ lanes::Message LocalLanes::make(std::string_view type, std::string_view id, std:
   return made;
 }
 
-void LocalLanes::put(std::uint32_t lane, std::unique_ptr<lanes::MessageBatch>& message_batch) {
+void LocalLanes::put(std::uint32_t lane, std::unique_ptr<engine::MessageBatch>& message_batch) {
   const std::size_t bytes = message_batch->bytes();
   while (!lanes_[lane]->put(message_batch)) std::this_thread::yield();
-  message_batch = std::make_unique<lanes::MessageBatch>(bytes);
+  message_batch = std::make_unique<engine::MessageBatch>(bytes);
 }
 
-std::string LocalLanes::ask(lanes::Message message) {
-  auto promise = std::make_shared<std::promise<Result<lanes::Reply>>>();
+std::string LocalLanes::ask(engine::Message message) {
+  auto promise = std::make_shared<std::promise<Result<engine::Reply>>>();
   auto answer = promise->get_future();
-  message.on_reply = [promise](Result<lanes::Reply> reply) { promise->set_value(std::move(reply)); };
+  message.on_reply = [promise](Result<engine::Reply> reply) { promise->set_value(std::move(reply)); };
   message.deadline = std::chrono::steady_clock::now() + timeout;
-  auto message_batch = std::make_unique<lanes::MessageBatch>();
+  auto message_batch = std::make_unique<engine::MessageBatch>();
   add(*message_batch, message);
   put(placements_.at(message.type)->lane_of(message.shard).value, message_batch);
   const auto reply = wait_for(answer);
@@ -191,17 +191,17 @@ std::string LocalLanes::ask(lanes::Message message) {
 }
 
 void LocalLanes::move(std::string_view type, ShardId shard) {
-  const lanes::TypeNumber index = make(type, "", "get", "").type;
+  const engine::TypeNumber index = make(type, "", "get", "").type;
   const std::uint32_t from = placements_.at(index)->lane_of(shard).value;
   const std::uint32_t to = (from + 1) % lane_count();
   auto done = std::make_shared<std::promise<bool>>();
   auto closed = done->get_future();
-  lanes_[from]->put([=](lanes::Lane& lane) {
-    lane.close_shard(index, shard, timeout, [done](const lanes::ClosedShard&) { done->set_value(true); });
+  lanes_[from]->put([=](engine::Lane& lane) {
+    lane.close_shard(index, shard, timeout, [done](const engine::ClosedShard&) { done->set_value(true); });
   });
   wait_for(closed);
   placements_.at(index)->set_lane(shard, LaneIndex{to});
-  lanes_[to]->put([=](lanes::Lane& lane) { lane.open_shard(index, shard); });
+  lanes_[to]->put([=](engine::Lane& lane) { lane.open_shard(index, shard); });
 }
 
 void LocalLanes::wait_until_run() {
@@ -220,7 +220,7 @@ void LocalLanes::release_free_memory() {
   for (const auto& lane : lanes_) {
     auto done = std::make_shared<std::promise<bool>>();
     auto released = done->get_future();
-    lane->put([done](lanes::Lane&) {
+    lane->put([done](engine::Lane&) {
       mi_collect(true);
       done->set_value(true);
     });
@@ -231,11 +231,11 @@ void LocalLanes::release_free_memory() {
 
 Sender::Sender(LocalLanes& lanes) : lanes_(&lanes) {
   for (std::uint32_t lane = 0; lane < lanes.lane_count(); ++lane) {
-    message_batches_.push_back(std::make_unique<lanes::MessageBatch>());
+    message_batches_.push_back(std::make_unique<engine::MessageBatch>());
   }
 }
 
-void Sender::send(std::uint32_t lane, lanes::Message& message) {
+void Sender::send(std::uint32_t lane, engine::Message& message) {
   add(*message_batches_[lane], message);
   if (message_batches_[lane]->bytes() >= batch_bytes) lanes_->put(lane, message_batches_[lane]);
 }

@@ -45,7 +45,7 @@ class LocalLanes {
     std::chrono::microseconds spin{0};
     std::filesystem::path journal{};       // types with events are durable there; empty: none is
     journal::StateStore* store = nullptr;  // with it, the other types have durability `state`
-    lanes::TypePolicy policy{};            // of all types
+    engine::TypePolicy policy{};           // of all types
   };
 
   explicit LocalLanes(const Options& options);
@@ -60,13 +60,13 @@ class LocalLanes {
   std::string id_on(std::uint32_t lane, std::string_view prefix) const;
   const modules::EntityType& type(std::string_view name) const { return *registry_->find_type(name); }
 
-  lanes::Message make(std::string_view type, std::string_view id, std::string_view message,
-                      std::string body) const;
+  engine::Message make(std::string_view type, std::string_view id, std::string_view message,
+                       std::string body) const;
 
   // Waits for room, and leaves a new parcel in place of the one that was put.
-  void put(std::uint32_t lane, std::unique_ptr<lanes::MessageBatch>& message_batch);
+  void put(std::uint32_t lane, std::unique_ptr<engine::MessageBatch>& message_batch);
   // The reply's body.
-  std::string ask(lanes::Message message);
+  std::string ask(engine::Message message);
   // Closes a shard, and opens it again on the next lane. Its entities may be asked when it gives back.
   void move(std::string_view type, ShardId shard);
   // Loads the module once more, and has all entities of the type switch to that generation. Once at most.
@@ -90,21 +90,21 @@ class LocalLanes {
   std::filesystem::path directory_;
   std::unique_ptr<modules::Registry> registry_;
   std::unique_ptr<journal::PosixStorage> storage_;  // null: nothing is durable
-  std::map<lanes::TypeNumber, std::shared_ptr<lanes::Placement>> placements_;
-  std::map<lanes::TypeNumber, std::shared_ptr<lanes::TypeRollout>> rollouts_;
-  std::vector<std::unique_ptr<lanes::Lane>> lanes_;
+  std::map<engine::TypeNumber, std::shared_ptr<engine::Placement>> placements_;
+  std::map<engine::TypeNumber, std::shared_ptr<engine::TypeRollout>> rollouts_;
+  std::vector<std::unique_ptr<engine::Lane>> lanes_;
 };
 
 // Packs messages into a parcel a lane, and puts each that is full.
 class Sender {
  public:
   explicit Sender(LocalLanes& lanes);
-  void send(std::uint32_t lane, lanes::Message& message);
+  void send(std::uint32_t lane, engine::Message& message);
   void flush();
 
  private:
   LocalLanes* lanes_;
-  std::vector<std::unique_ptr<lanes::MessageBatch>> message_batches_;
+  std::vector<std::unique_ptr<engine::MessageBatch>> message_batches_;
 };
 
 inline constexpr std::size_t batch_bytes = 64 * 1024;

@@ -36,7 +36,7 @@ double measure_shard_cycle(LocalLanes::Options options, std::uint64_t entities) 
   {
     Sender sender(lanes);
     for (const std::string& id : all) {
-      lanes::Message message = lanes.make("ledger", id, "record", "");
+      engine::Message message = lanes.make("ledger", id, "record", "");
       sender.send(0, message);
     }
     sender.flush();
@@ -48,7 +48,7 @@ double measure_shard_cycle(LocalLanes::Options options, std::uint64_t entities) 
     // About once a millisecond.
     comes_true([&] {
       for (std::uint32_t i = 0; i < load_messages; ++i) {
-        lanes::Message message = lanes.make("counter", "load-" + std::to_string(i), "add", "x");
+        engine::Message message = lanes.make("counter", "load-" + std::to_string(i), "add", "x");
         sender.send(lanes.lane_of(message.shard), message);
       }
       sender.flush();

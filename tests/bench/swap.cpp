@@ -91,7 +91,7 @@ class Traffic {
   void ask(Latencies& asks) {
     ++unanswered_;
     message_.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    message_.on_reply = [this, &asks, asked_ns = steady_ns()](const Result<lanes::Reply>& reply) {
+    message_.on_reply = [this, &asks, asked_ns = steady_ns()](const Result<engine::Reply>& reply) {
       if (!reply || reply.value().status != SHOAL_STATUS_OK) fail("an ask has failed");
       asks.add(steady_ns() - asked_ns);
       --unanswered_;
@@ -107,7 +107,7 @@ class Traffic {
 
   LocalLanes* lanes_;
   Sender sender_;
-  lanes::Message message_;
+  engine::Message message_;
   std::vector<std::string> ids_;
   std::uint32_t next_ = 0;
   std::atomic<std::uint32_t> unanswered_{0};

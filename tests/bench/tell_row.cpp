@@ -92,7 +92,7 @@ struct FloorLane {
 
   void hand_over() {
     const std::size_t bytes = filling->used;
-    while (waiting_bytes.load(std::memory_order_acquire) + bytes > lanes::inbox_bytes_max) {
+    while (waiting_bytes.load(std::memory_order_acquire) + bytes > engine::inbox_bytes_max) {
       std::this_thread::yield();
     }
     waiting_bytes.fetch_add(bytes, std::memory_order_acq_rel);
@@ -123,7 +123,7 @@ struct FloorLane {
 
 void pack(Buffer& buffer, std::string_view id, const std::string& body) {
   auto* header = reinterpret_cast<Header*>(buffer.bytes + buffer.used);
-  header->hash = lanes::hash_of(id);
+  header->hash = engine::hash_of(id);
   header->id_size = static_cast<std::uint32_t>(id.size());
   header->size = static_cast<std::uint32_t>((sizeof(Header) + id.size() + body.size() + 7) & ~std::size_t{7});
   std::memset(header->rest, 0, sizeof header->rest);
@@ -164,7 +164,7 @@ Figures measure_tell(const LocalLanes::Options& options, Entities entities) {
     const ShardId shard = lanes.shard_of(id);
     targets.push_back({std::move(id), shard, lanes.lane_of(shard)});
   }
-  lanes::Message message = lanes.make("counter", targets[0].id, "add", std::string(body_bytes, 'b'));
+  engine::Message message = lanes.make("counter", targets[0].id, "add", std::string(body_bytes, 'b'));
   Sender sender(lanes);
   const auto send = [&](const Target& target) {
     message.id = target.id;

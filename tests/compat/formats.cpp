@@ -323,7 +323,7 @@ void print_management() {
 journal::Behind behind() { return journal::Behind{cluster::active_version() >= 2 ? 7U : 0U}; }
 
 void print_lanes() {
-  using namespace lanes;
+  using namespace engine;
   Hosts hosts(1);
   SectionWriter writer(hosts, 2);
   writer.begin(0);
@@ -339,7 +339,7 @@ void print_lanes() {
   writer.add(envelopes.add({.kind = EnvelopeKind::ask,
                             .only_if_active = true,
                             .receipt = Receipt::processed,
-                            .type = lanes::TypeNumber{8},
+                            .type = engine::TypeNumber{8},
                             .shard = ShardId{9},
                             .message = MessageNumber{4},
                             .id = "to",
@@ -348,7 +348,7 @@ void print_lanes() {
                             .deadline_ns = 250'000'000,
                             .codec = SHOAL_CODEC_JSON}));
   writer.add(3, Credit{4, 5});
-  writer.add(WatermarkReport{lanes::TypeNumber{8}, ShardId{9}, {1, 4, 3, 2}, false, true, 5});
+  writer.add(WatermarkReport{engine::TypeNumber{8}, ShardId{9}, {1, 4, 3, 2}, false, true, 5});
   print("section", writer.bytes());
   writer.begin(0);
   using enum EnvelopeKind;
@@ -373,7 +373,7 @@ void print_lanes() {
 
 // These are opaque to the records and envelopes that hold them.
 void print_bodies() {
-  using namespace lanes;
+  using namespace engine;
   const auto header_of = [](const shoal_record*, std::uint32_t index, shoal_header* header) -> shoal_status {
     *header = {to_bytes("name"), to_bytes("header")};
     return index == 0 ? SHOAL_STATUS_OK : SHOAL_STATUS_NOT_FOUND;
@@ -406,7 +406,7 @@ void print_bodies() {
                           .receipt = Receipt::processed,
                           .hops = 1,
                           .inherits_key = true,
-                          .type = lanes::TypeNumber{3},
+                          .type = engine::TypeNumber{3},
                           .shard = ShardId{4},
                           .message = MessageNumber{5},
                           .id = "to",
@@ -420,7 +420,7 @@ void print_bodies() {
 }
 
 void print_dead_letters() {
-  using namespace lanes;
+  using namespace engine;
   const kafka::RecordCopy record{"key",
                                  std::nullopt,
                                  {{"shoal-reason", "late"},

@@ -6,8 +6,8 @@ namespace shoal::fuzz {
 
 void run(std::string_view input) {
   for (const char* start : {"", "turn:", "emits:1:"}) {
-    if (const auto name = lanes::parse_blockage_name(start + std::string(input)))
-      require(lanes::parse_blockage_name(text_of(*name)) == name, "a name survives its text form");
+    if (const auto name = engine::parse_blockage_name(start + std::string(input)))
+      require(engine::parse_blockage_name(text_of(*name)) == name, "a name survives its text form");
   }
 }
 

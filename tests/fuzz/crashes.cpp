@@ -5,15 +5,15 @@
 namespace shoal::fuzz {
 
 void run(std::string_view input) {
-  lanes::CrashList list;
+  engine::CrashList list;
   list.merge_encoded(input);
-  lanes::CrashList again;
+  engine::CrashList again;
   require(again.merge_encoded(list.encode()) && again.all() == list.all(), "a list comes back");
-  for (const lanes::Crash& crash : list.all()) {
-    require(lanes::encode_crash(crash).size() <= lanes::crash_bytes_max, "a crash is bounded");
+  for (const engine::Crash& crash : list.all()) {
+    require(engine::encode_crash(crash).size() <= engine::crash_bytes_max, "a crash is bounded");
     list.suspends(crash.type, crash.file, crash.member);
   }
-  if (const auto note = lanes::TraceNote::decode(input))
+  if (const auto note = engine::TraceNote::decode(input))
     require(note->encode() == input, "a note has one form");
 }
 

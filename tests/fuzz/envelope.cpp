@@ -14,14 +14,14 @@
 namespace shoal::fuzz {
 namespace {
 
-using lanes::AskStart;
-using lanes::Envelope;
-using lanes::EnvelopeBuffer;
-using lanes::EnvelopeKind;
-using lanes::EnvelopeParts;
-using lanes::OutgoingMessages;
-using lanes::Receipt;
-using lanes::ReplyAddress;
+using engine::AskStart;
+using engine::Envelope;
+using engine::EnvelopeBuffer;
+using engine::EnvelopeKind;
+using engine::EnvelopeParts;
+using engine::OutgoingMessages;
+using engine::Receipt;
+using engine::ReplyAddress;
 
 constexpr std::size_t ask_capacity_max = 24;
 constexpr std::size_t small_bytes = 4'096;
@@ -56,7 +56,7 @@ struct Sent {
   std::string traceparent;
   std::string request_id;
   bool is_ask = false;  // of an entity, with
-  lanes::EntityRef asker;
+  engine::EntityRef asker;
   std::uint32_t continuation_id = 0;
   std::string payload;
 
@@ -150,10 +150,10 @@ struct ModelledMessages {
     return bytes;
   }
   void add(Sent one) {
-    bool fits = bytes_of(sent) + one.size() <= lanes::outgoing_bytes_max;
+    bool fits = bytes_of(sent) + one.size() <= engine::outgoing_bytes_max;
     if (one.is_ask) {
       fits =
-          fits && asks() < ask_capacity && payload_bytes() + one.payload.size() <= lanes::outgoing_bytes_max;
+          fits && asks() < ask_capacity && payload_bytes() + one.payload.size() <= engine::outgoing_bytes_max;
       require(outgoing.add_ask(one.parts(), one.start()) == fits, "an ask is taken where there is room");
     } else if (one.fields.kind == EnvelopeKind::reply) {
       outgoing.add_unbounded(one.parts());
@@ -240,7 +240,7 @@ class Lane {
       arrived_.push_back(sent);
     });
     require(message_batch_.bytes() == bytes_of(arrived_), "a parcel has the bytes of what was packed");
-    if (message_batch_.bytes() > lanes::outgoing_bytes_max) read_batch();
+    if (message_batch_.bytes() > engine::outgoing_bytes_max) read_batch();
   }
 
   void read_batch() {

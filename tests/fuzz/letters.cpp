@@ -6,18 +6,19 @@
 namespace shoal::fuzz {
 
 void run(std::string_view input) {
-  if (const auto outcomes = lanes::decode_letter_outcomes(input))
-    require(lanes::encode_letter_outcomes(*outcomes) == input, "outcomes have one form");
-  const auto request = lanes::decode_letter_request(input);
+  if (const auto outcomes = engine::decode_letter_outcomes(input))
+    require(engine::encode_letter_outcomes(*outcomes) == input, "outcomes have one form");
+  const auto request = engine::decode_letter_request(input);
   if (!request) return;
-  std::string again = lanes::begin_letter_request(request->action);
-  for (const lanes::Letter& letter : request->letters) {
-    lanes::put_letter(again, request->action, letter);
-    require(lanes::parse_letter_id(lanes::text_of(letter.id)) == letter.id, "an id survives its text");
-    if (request->action != lanes::LetterAction::replay || letter.entity.size() > SHOAL_ENTITY_ID_BYTES_MAX)
+  std::string again = engine::begin_letter_request(request->action);
+  for (const engine::Letter& letter : request->letters) {
+    engine::put_letter(again, request->action, letter);
+    require(engine::parse_letter_id(engine::text_of(letter.id)) == letter.id, "an id survives its text");
+    if (request->action != engine::LetterAction::replay || letter.entity.size() > SHOAL_ENTITY_ID_BYTES_MAX)
       continue;
-    const lanes::ReplayedLetter replayed(letter, {});
-    require(letter.kind != lanes::LetterKind::record || replayed.record() != nullptr, "a record is restored");
+    const engine::ReplayedLetter replayed(letter, {});
+    require(letter.kind != engine::LetterKind::record || replayed.record() != nullptr,
+            "a record is restored");
   }
   require(again == input, "a request has one form");
 }

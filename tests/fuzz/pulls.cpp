@@ -6,20 +6,20 @@
 namespace shoal::fuzz {
 
 void run(std::string_view input) {
-  lanes::ChangeFeed feed(1, 1'024);
-  if (const auto answer = lanes::decode_pull_answer(input)) {
-    require(lanes::encode_pull_answer(*answer) == input, "an answer has one form");
-    for (const lanes::FeedChange& change : answer->changes) feed.apply(change);
+  engine::ChangeFeed feed(1, 1'024);
+  if (const auto answer = engine::decode_pull_answer(input)) {
+    require(engine::encode_pull_answer(*answer) == input, "an answer has one form");
+    for (const engine::FeedChange& change : answer->changes) feed.apply(change);
   }
   feed.expire(0);
-  if (const auto pull = lanes::decode_pull(input)) {
-    require(lanes::encode_pull(*pull) == input, "a pull has one form");
+  if (const auto pull = engine::decode_pull(input)) {
+    require(engine::encode_pull(*pull) == input, "a pull has one form");
     feed.answer(pull->cursor);
   }
-  lanes::ReplicaFollower follower(1, 1'024);
+  engine::ReplicaFollower follower(1, 1'024);
   for (int round = 0; round < 2; ++round) follower.on_answer(ShardId{0}, input, round);
   std::size_t count = 0;
-  follower.table().for_each([&](const lanes::SharedEntry& entry) {
+  follower.table().for_each([&](const engine::SharedEntry& entry) {
     require(follower.table().find(entry->id) == entry.get(), "an entry is found");
     ++count;
   });

@@ -9,14 +9,14 @@
 namespace shoal::fuzz {
 namespace {
 
-std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
+std::string rewritten(std::string_view bytes, engine::Hosts& hosts) {
   constexpr std::int64_t now_ns = 1'000;
-  auto reader = lanes::SectionReader::open(bytes, hosts, now_ns);
+  auto reader = engine::SectionReader::open(bytes, hosts, now_ns);
   if (!reader) return "";
-  lanes::SectionWriter writer(hosts, reader.value().lane());
+  engine::SectionWriter writer(hosts, reader.value().lane());
   writer.begin(now_ns);
-  lanes::EnvelopeBuffer envelopes;
-  for (lanes::SectionEntry entry;;) {
+  engine::EnvelopeBuffer envelopes;
+  for (engine::SectionEntry entry;;) {
     const Result<bool> next = reader.value().next(entry);
     if (!next) continue;
     if (!next.value()) return std::string(writer.bytes());
@@ -28,8 +28,8 @@ std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
       writer.add(entry.lane, entry.credit);
       continue;
     }
-    lanes::Envelope& envelope = envelopes.add(entry.parts);
-    envelope.set_route({entry.lane, lanes::this_host}, entry.decision);
+    engine::Envelope& envelope = envelopes.add(entry.parts);
+    envelope.set_route({entry.lane, engine::this_host}, entry.decision);
     writer.add(envelope);
   }
 }
@@ -37,11 +37,11 @@ std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
 }  // namespace
 
 void run(std::string_view input) {
-  lanes::SectionJoiner joiner;
+  engine::SectionJoiner joiner;
   for (const std::string_view piece : {input.substr(0, input.size() / 2), input.substr(input.size() / 2)}) {
-    if (lanes::SectionJoiner::is_piece(piece)) static_cast<void>(joiner.add({}, piece));
+    if (engine::SectionJoiner::is_piece(piece)) static_cast<void>(joiner.add({}, piece));
   }
-  lanes::Hosts hosts(1);
+  engine::Hosts hosts(1);
   const std::string once = rewritten(input, hosts);
   require(rewritten(once, hosts) == once, "a section reads back as it was written");
 }

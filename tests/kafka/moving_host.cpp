@@ -22,7 +22,7 @@ class Mover {
  public:
   explicit Mover(std::filesystem::path rest) : rest_(std::move(rest)) {}
 
-  void poll(lanes::LaneGroup& lanes, const lanes::TypeDirectory& types) {
+  void poll(engine::LaneGroup& lanes, const engine::TypeDirectory& types) {
     const auto type = types.find("aircraft");
     if (type == nullptr || closing_ > 0 || is_resting_) return;
     for (const ShardId shard : std::exchange(away_, {})) {

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 LaneContext::LaneContext(LaneOptions given)
     : options(std::move(given)),
@@ -74,4 +74,4 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   return std::make_unique<ShardJournal>(std::move(made));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

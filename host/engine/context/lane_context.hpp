@@ -35,7 +35,7 @@
 #include "journal/lane_log.hpp"
 #include "journal/lane_store.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct LaneContext {
   explicit LaneContext(LaneOptions given);
@@ -129,4 +129,4 @@ struct LaneContext {
   ShardTable shards{shared_state};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

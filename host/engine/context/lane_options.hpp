@@ -24,7 +24,7 @@ namespace shoal::modules {
 class FormatTable;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SpanQueue;
 
@@ -120,4 +120,4 @@ struct LaneOptions : OutputTable {
   std::chrono::milliseconds handover_timeout{10'000};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@ namespace shoal::modules {
 struct Rollout;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Shard;
 
@@ -64,4 +64,4 @@ class LanePart {
   virtual void stop() {}
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

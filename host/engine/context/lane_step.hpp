@@ -6,7 +6,7 @@
 
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The phases of a lane. `runs` is normal operation. The others are the steps of a shutdown, in order, and
 // each of them may take a while.
@@ -47,4 +47,4 @@ inline std::string_view text_of(LaneStep step) {
 // The error for a request that a lane gets after it has drained.
 inline Error shutting_down() { return error(ErrorCode::unavailable, "the host is shutting down"); }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 
 #include "host/engine/messages/output_tag.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReplayHolds {
  public:
@@ -78,4 +78,4 @@ class ReplayHolds {
   std::uint64_t last_ticket_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

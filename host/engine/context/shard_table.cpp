@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -234,4 +234,4 @@ std::vector<Shard*> ShardTable::sheddable() const {
   return shards;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

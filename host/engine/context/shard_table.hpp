@@ -21,7 +21,7 @@
 #include "journal/ids.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The description of an entity type that every lane receives.
 struct TypePlan {
@@ -179,4 +179,4 @@ class ShardTable {
   Shedding shedding_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/messages/inbox.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TimeSlice {
  public:
@@ -61,4 +61,4 @@ class TimeSlice {
   std::uint32_t timed_turns_left_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

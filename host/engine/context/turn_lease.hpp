@@ -12,7 +12,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TurnLease {
  public:
@@ -34,4 +34,4 @@ class TurnLease {
   std::atomic<std::int64_t> until_wall_ns_{INT64_MAX};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -63,4 +63,4 @@ void TypeRollout::show(LaneIndex lane, std::uint64_t number, RolloutProgress pro
   lanes_[lane.value] = {number, std::move(progress)};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

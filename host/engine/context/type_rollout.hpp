@@ -12,7 +12,7 @@
 #include "host/modules/rollout.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TypeRollout {
  public:
@@ -45,4 +45,4 @@ class TypeRollout {
   std::vector<LaneProgress> lanes_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include <array>
 #include <charconv>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -43,4 +43,4 @@ std::optional<BlockageName> parse_blockage_name(std::string_view text) {
   return name;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

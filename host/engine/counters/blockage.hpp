@@ -12,7 +12,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Names existing work in a shard of a given type. Work that arrives later never has the same name.
 struct BlockageName {
@@ -70,4 +70,4 @@ class ShownBlockages {
   std::vector<Blockage> all_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

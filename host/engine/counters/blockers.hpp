@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <initializer_list>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class Work : std::uint8_t {
   record,            // consuming Kafka records
@@ -220,4 +220,4 @@ inline constexpr Blockers partition_pauses =
                           Blocker::retries_full,    Blocker::format_waiting,   Blocker::aligned,
                           Blocker::letters_overfull};
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

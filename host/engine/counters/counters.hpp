@@ -26,7 +26,7 @@
 #include "host/engine/counters/shard_set.hpp"
 #include "host/engine/counters/shown_text.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Adds to a counter that only the calling thread writes.
 inline void count(std::atomic<std::uint64_t>& counter, std::uint64_t more = 1) {
@@ -281,4 +281,4 @@ struct LaneCounters {
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons> record_dead_letters_by_reason{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class DeadLetterReason : std::uint8_t {
   none,              // not a dead letter
@@ -111,4 +111,4 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
   return "unknown";
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 DeadLetterLog::DeadLetterLog(std::uint32_t lane_count) {
   for (std::uint32_t lane = 0; lane < lane_count; ++lane) rings_.push_back(std::make_unique<Ring>());
@@ -59,4 +59,4 @@ std::optional<DeadLetterEntry> DeadLetterLog::find_newest(
   return newest;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

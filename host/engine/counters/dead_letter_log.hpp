@@ -21,7 +21,7 @@
 #include "host/engine/counters/dead_letter.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class DeadLetterKind : std::uint8_t {
   record,
@@ -111,4 +111,4 @@ class DeadLetterLog {
   std::atomic<std::uint64_t> last_number_{0};  // incremented under the writer's mutex, except by `skip`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class DestinationCounts {
  public:
@@ -47,4 +47,4 @@ struct EdgeCounters {
   DestinationCounts records;   // Kafka records, by OutputIndex
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LatencyHistogram {
  public:
@@ -51,4 +51,4 @@ class LatencyHistogram {
   std::atomic<std::uint64_t> sum_ns_{0};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

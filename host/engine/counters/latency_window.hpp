@@ -11,7 +11,7 @@
 #include <bit>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LatencyWindow {
  public:
@@ -68,4 +68,4 @@ inline double LatencyWindow::quantile_us(const Counts& counts, double quantile) 
   return static_cast<double>(8 + i % 8 + 1) * static_cast<double>(std::uint64_t{1} << (width - 4)) / 1000;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

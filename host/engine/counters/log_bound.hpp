@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LogBound {
  public:
@@ -24,4 +24,4 @@ class LogBound {
   std::uint64_t count_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 
 #include "host/engine/counters/latency_histogram.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class MessageMeter {
  public:
@@ -99,4 +99,4 @@ class MessageMeters {
   std::map<std::string, MessageMeter, std::less<>> meters_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

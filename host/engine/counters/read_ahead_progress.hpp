@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ReadAheadProgress {
   enum class State : std::uint8_t {
@@ -22,4 +22,4 @@ struct ReadAheadProgress {
   std::string problem{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 
 #include "host/engine/counters/read_ahead_progress.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReadAheadStatus {
  public:
@@ -51,4 +51,4 @@ inline bool have_ended(const StoppedReaders& readers) {
   return std::ranges::all_of(readers, [](const auto& reader) { return reader.expired(); });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/base/turn_times.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // How the generation on trial has done. deployment::Progress::Evidence describes the fields.
 struct Evidence {
@@ -81,4 +81,4 @@ struct RolloutProgress {
   std::vector<Stuck> stuck;  // has at most `stuck_listed_max` entries
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include <ctime>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -62,4 +62,4 @@ std::string SaveMeter::warning(std::int64_t now_ns) {
                      near_limit_.bytes, near_limit_.bytes_max);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

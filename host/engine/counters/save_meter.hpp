@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SaveMeter {
  public:
@@ -60,4 +60,4 @@ class SaveMeter {
   std::int64_t near_limit_until_ns_ = 0;  // 0 until the next tick
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

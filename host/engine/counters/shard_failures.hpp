@@ -11,7 +11,7 @@
 
 #include "journal/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardFailures {
  public:
@@ -46,4 +46,4 @@ class ShardFailures {
   std::map<journal::LogShard, std::string> reasons_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

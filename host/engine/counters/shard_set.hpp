@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardSet {
  public:
@@ -26,4 +26,4 @@ class ShardSet {
   std::vector<std::uint32_t> shards_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

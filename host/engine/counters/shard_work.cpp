@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -47,4 +47,4 @@ std::uint64_t ShardWork::draw_turns() {
   return 1 + static_cast<std::uint64_t>(std::log(uniform) / std::log1p(-1 / static_cast<double>(period_)));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardWork {
  public:
@@ -59,4 +59,4 @@ class MeasuredTurn {
   const bool is_sampled_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

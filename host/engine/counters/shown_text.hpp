@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShownText {
  public:
@@ -23,4 +23,4 @@ class ShownText {
   std::string text_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/api/trace_context.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A turn that is part of a sampled trace.
 struct Span {
@@ -83,4 +83,4 @@ class SpanQueue {
   std::atomic<std::uint64_t> popped_{0};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

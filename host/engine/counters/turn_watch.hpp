@@ -23,7 +23,7 @@ namespace shoal::modules {
 struct EntityType;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Turn;
 
@@ -189,4 +189,4 @@ class WatchedState {
   const TurnWatch::StateAccess* outer_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

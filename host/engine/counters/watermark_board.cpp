@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -86,4 +86,4 @@ std::vector<ShardTimeStatus> WatermarkBoard::statuses() const {
   return all;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

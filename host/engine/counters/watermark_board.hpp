@@ -17,7 +17,7 @@
 
 #include "host/engine/messages/watermark_report.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The least of the values that limit a shard's input watermark.
 struct InputBound {
@@ -97,4 +97,4 @@ class WatermarkBoard {
   std::map<LaneIndex, std::vector<ShardTimeStatus>> statuses_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

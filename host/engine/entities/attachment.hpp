@@ -17,7 +17,7 @@
 #include "journal/lane_store.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class EntityMode : std::uint8_t {
   running,      // the entity runs messages immediately
@@ -124,4 +124,4 @@ struct Attachment {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

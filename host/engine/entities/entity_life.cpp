@@ -12,7 +12,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // --- Activation
 
@@ -516,4 +516,4 @@ void EntityLife::erased(std::string_view id) {
   end(*entity);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -30,7 +30,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/turn_result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityLife {
  public:
@@ -255,4 +255,4 @@ template <class Call>
   return {reason, apply(turn, entity, input)};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

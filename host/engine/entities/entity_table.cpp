@@ -8,7 +8,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -196,4 +196,4 @@ bool EntityTable::drop_some() {
   return drop_chunks(first_) && (second_ == nullptr || drop_chunks(second_->arena)) && index_.drop_some();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

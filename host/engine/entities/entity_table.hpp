@@ -19,7 +19,7 @@
 
 #include "host/base/hash_index.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityTable;
 
@@ -266,4 +266,4 @@ class EntityTable {
   std::uint32_t first_free_ = no_block;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

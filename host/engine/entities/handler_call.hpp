@@ -8,7 +8,7 @@
 #include "host/engine/turns/scheduled_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline std::optional<MessageNumber> number_of(const MessageBody& body) { return body.message; }
 inline std::optional<MessageNumber> number_of(const AskReply&) { return std::nullopt; }
@@ -90,4 +90,4 @@ auto visit_cause(const ShardContext& context, const Input& input, Visit&& visit)
   return visit(context.body_of(input));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

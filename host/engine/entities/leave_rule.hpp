@@ -6,7 +6,7 @@
 
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class Leaving : std::uint8_t {
   later,         // the entity's stop message is already queued, and runs first
@@ -29,4 +29,4 @@ struct LeaveRule {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -141,4 +141,4 @@ void OrderedAsks::clear() {
   ready_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

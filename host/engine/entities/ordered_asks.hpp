@@ -21,7 +21,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A shard consumes no Kafka records while its ordered asks take this much memory.
 inline constexpr std::size_t shard_ordered_bytes_max = 16 * 1024 * 1024;
@@ -122,4 +122,4 @@ class OrderedAsks {
   std::deque<AskPlace> ready_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

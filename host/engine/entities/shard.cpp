@@ -12,7 +12,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -544,4 +544,4 @@ void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -35,7 +35,7 @@
 #include "host/engine/replicas/change_watch.hpp"
 #include "host/engine/turns/turn_result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Shard {
  public:
@@ -360,4 +360,4 @@ class Shard {
   ChangeWatch stand_in_watch_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 ShardContext::ShardContext(ShardOptions options, Shard* shard)
     : ShardOptions(std::move(options)), shard_count_(placement->shard_count()), shard_(shard) {
@@ -56,4 +56,4 @@ Error ShardContext::not_active() const {
   return error(ErrorCode::not_found, "no active entity of type {} has this id", type->name);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

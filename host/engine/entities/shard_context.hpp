@@ -28,7 +28,7 @@
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ShardOptions {
   ShardId id;
@@ -273,4 +273,4 @@ inline MessageBody ShardContext::body_of(const Input& input) const {
   return {known.index, known.number, record != nullptr ? message_body_of(*record) : input.message()->body()};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

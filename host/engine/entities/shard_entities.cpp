@@ -1,6 +1,6 @@
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -59,4 +59,4 @@ void ShardEntities::detach(Entity& entity) {
   entity.attachment = Entity::no_attachment;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

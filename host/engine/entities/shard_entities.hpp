@@ -15,7 +15,7 @@
 #include "host/engine/entities/entity_table.hpp"
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardEntities : private EntityTable {
  public:
@@ -112,4 +112,4 @@ class ShardEntities : private EntityTable {
   std::uint64_t erasures_ = 0;  // since the table last shrank
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Shard;
 
@@ -46,4 +46,4 @@ class ShardLists {
   std::array<std::vector<Shard*>, shard_list_count> lists_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@
 #include "host/engine/turns/entity_watches.hpp"
 #include "journal/lane_store.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SpanQueue;
 
@@ -67,4 +67,4 @@ struct ShardSharedState {
   std::shared_ptr<const Replicas> replicas;  // what turns read; null if no type reads a replica
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

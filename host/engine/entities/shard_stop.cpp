@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -120,4 +120,4 @@ void ShardStop::discard(Entity& entity, const DropWaiting& drop) {
   life_.erase(entity);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

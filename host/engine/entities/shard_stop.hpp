@@ -12,7 +12,7 @@
 #include "host/engine/entities/shard_entities.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardStop {
  public:
@@ -60,4 +60,4 @@ class ShardStop {
   std::uint32_t next_untold_block_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

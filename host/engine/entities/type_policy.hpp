@@ -27,7 +27,7 @@
 #include "host/engine/turns/owned_input.hpp"
 #include "host/engine/turns/state_audit.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using config::Durability;
 
@@ -196,4 +196,4 @@ class TypeMemory {
   modules::NumberMap<MessageNumber, NamedMeter> meters_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -240,4 +240,4 @@ void WaitingTurns::make_ready(const Entity& entity) const {
   if (!entities_.attachment_of(entity)->in_pool) context_.blocking->add_ready(context_.ref_of(entity));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

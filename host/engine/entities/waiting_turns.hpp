@@ -20,7 +20,7 @@
 #include "host/engine/entities/shard_entities.hpp"
 #include "host/engine/turns/turn_result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Receives a queued Kafka record or message that will never be handled.
 using DropWaiting = std::function<void(const Input&)>;
@@ -95,4 +95,4 @@ class WaitingTurns {
   mutable std::uint64_t last_stamp_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

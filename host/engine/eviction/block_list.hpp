@@ -7,7 +7,7 @@
 
 #include "host/base/chunked_array.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::uint32_t no_block = UINT32_MAX;
 
@@ -50,4 +50,4 @@ class BlockList {
   std::uint32_t size_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 #include <memory>
 #include <optional>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class EvictionPolicy : std::uint8_t {
   lru,      // evicts the least recently used entity
@@ -53,4 +53,4 @@ class Eviction {
 // Requires: `limit` > 0.
 std::unique_ptr<Eviction> make_eviction(EvictionPolicy policy, std::uint32_t limit);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

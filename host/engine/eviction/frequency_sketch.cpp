@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -78,4 +78,4 @@ void FrequencySketch::age() {
   ++next_aged_;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

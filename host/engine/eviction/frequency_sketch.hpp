@@ -12,7 +12,7 @@
 
 #include "host/base/chunked_array.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class FrequencySketch {
  public:
@@ -50,4 +50,4 @@ class FrequencySketch {
   std::uint64_t next_aged_ = 0;       // the next line to age, or `line_count_` if no ageing is in progress
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include <span>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class IdleCensus {
  public:
@@ -87,4 +87,4 @@ inline std::vector<ShedCommand> divide_shedding(std::span<const IdleCensus> lane
   return commands;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

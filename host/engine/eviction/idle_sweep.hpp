@@ -15,7 +15,7 @@
 #include "host/base/chunked_array.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class IdleSweep {
  public:
@@ -101,4 +101,4 @@ class IdleSweep {
   std::uint64_t owed_ = 0;    // the number of blocks still to examine, times timeout_ticks_
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 LruEviction::LruEviction(std::uint32_t limit) : limit_(limit) { SHOAL_ASSERT(limit > 0); }
 
@@ -27,4 +27,4 @@ void LruEviction::set_limit(std::uint32_t limit) {
   limit_ = limit;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/engine/eviction/block_list.hpp"
 #include "host/engine/eviction/eviction.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LruEviction final : public Eviction {
  public:
@@ -32,4 +32,4 @@ class LruEviction final : public Eviction {
   std::uint32_t limit_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

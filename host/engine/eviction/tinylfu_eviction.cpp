@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 TinyLfuEviction::TinyLfuEviction(std::uint32_t limit) : limit_(limit) {
   SHOAL_ASSERT(limit > 0);
@@ -82,4 +82,4 @@ void TinyLfuEviction::set_limit(std::uint32_t limit) {
   settle();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/eviction/eviction.hpp"
 #include "host/engine/eviction/frequency_sketch.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TinyLfuEviction final : public Eviction {
  public:
@@ -59,4 +59,4 @@ class TinyLfuEviction final : public Eviction {
   std::uint32_t protected_max_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 
 #include "host/config/type_settings.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ActiveLimits {
  public:
@@ -43,4 +43,4 @@ class ActiveLimits {
   std::map<std::string, Limit, std::less<>> limits_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 HangDetector::HangDetector(Options options)
     : options_(std::move(options)),
@@ -50,4 +50,4 @@ bool is_thread_sleeping(int thread_id) {
   return name_end == std::string::npos || line.substr(name_end).starts_with(") S");
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

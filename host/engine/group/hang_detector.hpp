@@ -16,7 +16,7 @@
 #include "host/engine/turns/crash_report.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class HangDetector {
  public:
@@ -61,4 +61,4 @@ class HangDetector {
 // Whether a thread of this process is in an interruptible sleep. It is also true if /proc cannot be read.
 bool is_thread_sleeping(int thread_id);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -155,4 +155,4 @@ void LaneChoice::add(Type& type, LaneIndex lane, Sum more) {
     *sum = {sum->shards + more.shards, sum->work_us + more.work_us};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

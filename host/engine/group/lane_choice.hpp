@@ -15,7 +15,7 @@
 #include "host/engine/counters/counters.hpp"
 #include "host/engine/turns/placement.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LaneChoice {
  public:
@@ -78,4 +78,4 @@ class LaneChoice {
   std::map<const Placement*, Type> types_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 #include "host/kafka/group_assignment.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -661,4 +661,4 @@ bool LaneGroup::put(const Placement& placement, Message& message) {
   return false;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

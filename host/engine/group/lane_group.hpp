@@ -29,7 +29,7 @@
 #include "host/engine/turns/sink_format.hpp"
 #include "journal/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using PolicyOf = std::function<Result<TypePolicy>(const modules::EntityType&)>;
 
@@ -334,4 +334,4 @@ void LaneGroup::gather(std::function<std::vector<Item>(Lane&)> read,
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/counters/read_ahead_status.hpp"
 #include "host/engine/remote/routes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReadAheadTable {
  public:
@@ -41,4 +41,4 @@ class ReadAheadTable {
   std::map<ShardKey, StoppedReaders> stopped_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 Error bad_entry(std::string_view what) {
@@ -146,4 +146,4 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
   return placement.lane_by(parts.shard, entry.decision).value;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/remote/section_pieces.hpp"
 #include "host/engine/remote/wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RemoteReceiver {
  public:
@@ -52,4 +52,4 @@ class RemoteReceiver {
   std::map<TypeNumber, std::uint32_t> shard_counts_max_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

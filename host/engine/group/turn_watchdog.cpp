@@ -8,7 +8,7 @@
 #include "host/api/issue_text.hpp"
 #include "host/api/percent.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -96,4 +96,4 @@ management::HealthIssue stuck_pool_issue(LaneIndex thread, const TurnWatchdog::S
   return issue;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

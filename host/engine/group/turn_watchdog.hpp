@@ -19,7 +19,7 @@
 #include "host/engine/counters/turn_watch.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TurnWatchdog {
  public:
@@ -76,4 +76,4 @@ class TurnWatchdog {
 management::HealthIssue stuck_lane_issue(LaneIndex lane, const TurnWatchdog::State& state);
 management::HealthIssue stuck_pool_issue(LaneIndex thread, const TurnWatchdog::State& state);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

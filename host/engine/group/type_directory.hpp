@@ -20,7 +20,7 @@
 #include "host/engine/turns/catalogue.hpp"
 #include "host/modules/registry.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class BlockingPool;
 
@@ -116,4 +116,4 @@ class TypeDirectory {
   std::map<std::string, std::shared_ptr<const OpenType>, std::less<>> types_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -109,4 +109,4 @@ void BlockingRun::send(Shard& shard, const EntityRef& ready, const OwnedInput& i
   settler_.settle(shard, *input, result);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/entities/blocking/returned_turns.hpp"
 #include "host/engine/inputs/settler.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class BlockingRun {
  public:
@@ -47,4 +47,4 @@ class BlockingRun {
   std::vector<BlockingPort*> ports_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/engine/outputs/lane_checkpoints.hpp"
 #include "host/engine/turns/turn_identity.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -225,4 +225,4 @@ void CrashRun::submit() {
   outflow_.release();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "host/engine/inputs/settler.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Called during a shard's recovery.
 void replay_crashes(LaneContext& ctx, Shard& shard, const journal::Crashes& record);
@@ -61,4 +61,4 @@ class CrashRun {
   bool needs_retry_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

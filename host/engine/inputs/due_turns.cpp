@@ -6,7 +6,7 @@
 
 #include "host/engine/inputs/waiting_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -163,4 +163,4 @@ void DueTurns::show() const {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class DueTurns {
  public:
@@ -50,4 +50,4 @@ class DueTurns {
       start_credits_;  // this lane's remaining start budget for each type, in fractions of a start
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

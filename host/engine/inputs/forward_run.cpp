@@ -8,7 +8,7 @@
 #include "host/engine/partitions/pending_forwards.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -185,4 +185,4 @@ void ForwardRun::report_gated(Shard& shard, Queue& queue) {
   tells_.acknowledge_later(shard);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

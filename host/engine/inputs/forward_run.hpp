@@ -11,7 +11,7 @@
 #include "host/engine/inputs/record_run.hpp"
 #include "host/engine/inputs/reliable_tells.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ForwardRun {
  public:
@@ -48,4 +48,4 @@ class ForwardRun {
   bool is_ordered_ = false;  // the source promises the order of timestamps
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

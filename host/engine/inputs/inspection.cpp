@@ -7,7 +7,7 @@
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -125,4 +125,4 @@ void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::
   ctx.log->read(journal->log_shard(), from);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

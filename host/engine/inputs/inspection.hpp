@@ -11,7 +11,7 @@
 
 #include "host/engine/outputs/commit_wait.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Passes the state of an active entity to `done` as one JSON value. For a durable entity, the call waits
 // until that state is committed. If `stored` is not null, that stored state of a durable entity is described
@@ -65,4 +65,4 @@ std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::strin
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,
                   const LogReads::Done& done);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

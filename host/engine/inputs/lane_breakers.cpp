@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A turn that refuses its message shows that the module can handle the input. A filter shows nothing.
 void note_rejection(const LaneContext& ctx, const Shard& shard, std::string_view key, DeadLetterReason reason,
@@ -47,4 +47,4 @@ void tick_breakers(const LaneContext& ctx) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

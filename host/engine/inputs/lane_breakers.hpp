@@ -6,7 +6,7 @@
 
 #include "host/engine/context/lane_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Reports a Kafka record or reliable tell that has become a dead letter to its shard's breaker.
 void note_rejection(const LaneContext& ctx, const Shard& shard, std::string_view key, DeadLetterReason reason,
@@ -28,4 +28,4 @@ void note_dequeued(const LaneContext& ctx, const Shard& shard, std::string_view 
 // breaker no longer holds. Call it at each tick.
 void tick_breakers(const LaneContext& ctx);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 #include "host/kafka/lane_consumer.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -460,4 +460,4 @@ void LaneSources::commit_last() const {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -20,7 +20,7 @@
 #include "host/engine/partitions/shard_joins.hpp"
 #include "host/engine/partitions/source_reader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LaneSources {
  public:
@@ -120,4 +120,4 @@ class LaneSources {
 // than the time allowed for a shutdown.
 inline constexpr std::chrono::seconds last_commit_timeout{12};
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

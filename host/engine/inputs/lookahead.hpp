@@ -16,7 +16,7 @@
 
 #include "host/engine/entities/shard.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The destination of a Kafka record or message. `entity` is only a guess: that entity may have ended, or may
 // have a different id.
@@ -57,4 +57,4 @@ class Lookahead {
   std::array<Heading, steps_ahead> headings_{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

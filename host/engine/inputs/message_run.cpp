@@ -8,7 +8,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -474,4 +474,4 @@ void MessageRun::refuse_waiting() {
            "the host shut down while the message was waiting for its shard");
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

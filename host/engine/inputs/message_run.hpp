@@ -20,7 +20,7 @@
 #include "host/engine/inputs/slow_queue.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t batches_at_once = 64;
 
@@ -123,4 +123,4 @@ class MessageRun {
   bool has_named_incompatible_tells_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

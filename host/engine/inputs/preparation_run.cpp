@@ -4,7 +4,7 @@
 #include "host/engine/turns/stored_record.hpp"
 #include "host/engine/turns/turn_identity.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Prepared PreparationRun::prepare(const SourceReader& reader, const LanePartition& partition,
                                  shoal_record& record) {
@@ -79,4 +79,4 @@ void PreparationRun::tick(const LaneSources& sources) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "host/engine/inputs/lane_sources.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Prepared;
 
@@ -36,4 +36,4 @@ class PreparationRun {
   std::string why_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

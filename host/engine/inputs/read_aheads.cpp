@@ -9,7 +9,7 @@
 #include "host/engine/inputs/crash_run.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -280,4 +280,4 @@ bool ReadAheads::store_failed(const journal::StoreFailed& outcome) {
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -18,7 +18,7 @@
 #include "host/engine/counters/read_ahead_status.hpp"
 #include "journal/record_codec.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReadAheads {
  public:
@@ -82,4 +82,4 @@ class ReadAheads {
   std::uint64_t crashes_version_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

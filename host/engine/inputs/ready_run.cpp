@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -115,4 +115,4 @@ bool ReadyRun::evict() {
   return gone > 0 && !over_limit.empty();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

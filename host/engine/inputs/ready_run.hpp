@@ -12,7 +12,7 @@
 #include "host/engine/inputs/message_run.hpp"
 #include "host/engine/inputs/settler.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReadyRun {
  public:
@@ -44,4 +44,4 @@ class ReadyRun {
   std::size_t unfinished_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -489,4 +489,4 @@ void RecordRun::settle(Shard& shard, const Input& input, const TurnResult& resul
   if (partition->ledger().acknowledge(ticket)) reader->finished(*partition, end);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

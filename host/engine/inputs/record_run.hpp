@@ -17,7 +17,7 @@
 #include "host/engine/inputs/preparation_run.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RecordRun {
  public:
@@ -99,4 +99,4 @@ class RecordRun {
   std::vector<const modules::MessageType*> joined_messages_;  // by input; invalid while the batch is paused
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/outputs/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -267,4 +267,4 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/outputs/outflow.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the name by which logs know the window's receiving type.
 const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window);
@@ -61,4 +61,4 @@ class ReliableTells {
   Outflow& outflow_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

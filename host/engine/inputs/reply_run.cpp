@@ -13,7 +13,7 @@
 #include "host/engine/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr Backoff retry_pauses{25, 1'000};
@@ -317,4 +317,4 @@ void ReplyRun::abandon(const Shard& shard, const Ask& ask) {
   sender_.report(shard, Input::of(none), DeadLetterReason::no_shard, why_closing);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

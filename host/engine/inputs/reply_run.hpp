@@ -14,7 +14,7 @@
 #include "host/engine/inputs/retrying_asks.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // How long a closing shard, or a lane that is shutting down, waits for replies.
 inline constexpr std::chrono::seconds last_replies_timeout{2};
@@ -73,4 +73,4 @@ class ReplyRun {
   std::vector<Scheduled> scheduled_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "shoal/detail/utf8.hpp"
 #include "shoal/errors.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr Backoff attempt_pauses{250, 60'000};
@@ -170,4 +170,4 @@ void RetryingAsks::show(const LaneType& type) const {
   counters.retrying_asks.store(open, std::memory_order_relaxed);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

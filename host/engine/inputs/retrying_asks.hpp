@@ -19,7 +19,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Every `address` is that of the latest attempt of an open retrying ask.
 class RetryingAsks {
@@ -51,4 +51,4 @@ class RetryingAsks {
   std::deque<ReplyAddress> due_;  // each ask is listed at most once; it may have ended since
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

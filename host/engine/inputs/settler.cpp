@@ -2,7 +2,7 @@
 
 #include <variant>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void Settler::run(Shard& shard, const EntityRef& ready, const OwnedInput& input) {
   if (admit(shard, *input)) settle(shard, *input, shard.run(ctx_.turn, ready, input));
@@ -45,4 +45,4 @@ void Settler::finish(ReplayJob job, const Attempt& attempt) {
   job.letter->target.settle(*job.letter, attempt.result);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/inputs/message_run.hpp"
 #include "host/engine/inputs/record_run.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Settler {
  public:
@@ -42,4 +42,4 @@ class Settler {
   ReliableTells& tells_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

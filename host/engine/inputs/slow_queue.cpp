@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -69,4 +69,4 @@ EnvelopeBuffer SlowQueue::take_from(Shards::iterator shard) {
   return taken;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

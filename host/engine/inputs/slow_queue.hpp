@@ -18,7 +18,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "host/engine/remote/routes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SlowQueue {
  public:
@@ -75,4 +75,4 @@ class SlowQueue {
   std::unordered_set<std::uint64_t> held_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "host/engine/outputs/lane_checkpoints.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 bool handle_transaction_events(LaneContext& ctx) {
   if (!ctx.uses_transactions) return false;
@@ -40,4 +40,4 @@ bool handle_transaction_events(LaneContext& ctx) {
   return !events.empty();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

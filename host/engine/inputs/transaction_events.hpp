@@ -4,9 +4,9 @@
 
 #include "host/engine/context/lane_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns false if there were no events. Requires: no turn is running.
 bool handle_transaction_events(LaneContext& ctx);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include "host/engine/entities/shard.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -61,4 +61,4 @@ void publish_waiting_entities(const LaneType& type) {
   type.plan.counters->shards_full_of_letters.store(full, std::memory_order_relaxed);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

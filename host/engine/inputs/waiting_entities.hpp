@@ -3,9 +3,9 @@
 
 #include "host/engine/context/shard_table.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Requires: the type has counters.
 void publish_waiting_entities(const LaneType& type);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "host/engine/messages/outbox.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct DeadLetterRoutes {
   // An entry without an output means that the user has disabled the topic.
@@ -30,4 +30,4 @@ struct DeadLetterRoutes {
   ByType defaults;    // the default topics, named TYPE.dead-letters
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

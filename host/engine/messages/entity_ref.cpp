@@ -7,7 +7,7 @@
 #include <functional>
 #include <random>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::uint64_t hash_of(std::string_view id) { return XXH3_64bits(id.data(), id.size()); }
 
@@ -22,4 +22,4 @@ std::uint64_t fingerprint_of(std::string_view id) {
   return std::max<std::uint64_t>(XXH3_64bits_withSecret(id.data(), id.size(), key.data(), sizeof key), 1);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

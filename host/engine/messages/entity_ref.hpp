@@ -9,7 +9,7 @@
 #include "host/modules/known_type.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using journal::TypeNumber;
 using modules::MessageNumber;
@@ -39,4 +39,4 @@ struct EntityRef {
   bool operator==(const EntityRef&) const = default;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 static_assert(std::is_trivially_copyable_v<TellMark> && sizeof(TellMark) % alignof(Envelope) == 0);
 static_assert(std::is_trivially_copyable_v<AskId> && sizeof(AskId) % alignof(Envelope) == 0);
@@ -146,4 +146,4 @@ Envelope& EnvelopeBuffer::add(const Envelope& envelope) {
   return *reinterpret_cast<Envelope*>(memory);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

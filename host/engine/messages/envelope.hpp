@@ -17,7 +17,7 @@
 #include "journal/event_time.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
 inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
@@ -377,4 +377,4 @@ class EnvelopeBuffer {
   std::size_t used_ = 0;                    // in words
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::optional<HostIndex> Hosts::find(std::uint64_t uid) const {
   const std::size_t count = count_.load(std::memory_order_acquire);
@@ -32,4 +32,4 @@ void Hosts::keep(std::vector<std::uint64_t> members) {
   members_ = std::move(members);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 
 #include "host/engine/messages/envelope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Hosts {
  public:
@@ -42,4 +42,4 @@ class Hosts {
   std::size_t last_ = this_host;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

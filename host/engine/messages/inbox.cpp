@@ -6,7 +6,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Inbox::Inbox() : wake_fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)), epoll_fd_(epoll_create1(EPOLL_CLOEXEC)) {
   SHOAL_ASSERT(wake_fd_ >= 0 && epoll_fd_ >= 0);
@@ -88,4 +88,4 @@ void Inbox::sleep(std::chrono::milliseconds timeout, WakeFor wake_for) {
   capacity_again_.exchange(false);  // everything put before that is visible from here on
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

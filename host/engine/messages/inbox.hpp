@@ -18,7 +18,7 @@
 #include "host/engine/messages/task_queue.hpp"
 #include "host/kafka/record_sender.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The limit keeps queued batches in a core's cache. An empty inbox also accepts a larger batch.
 inline constexpr std::size_t inbox_bytes_max = 2 * 1024 * 1024;
@@ -98,4 +98,4 @@ class Inbox {
   alignas(64) std::atomic<bool> has_backlog_{false};  // all lanes read it in each round
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <ctime>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using Clock = std::chrono::steady_clock;
 
@@ -41,8 +41,8 @@ struct ClockReading {
 
 // A LaneClock can be copied. `context` is passed to each function, and must outlive the lane.
 struct LaneClock {
-  std::int64_t (*steady)(void* context) = [](void*) { return lanes::steady_ns(); };
-  std::int64_t (*wall)(void* context) = [](void*) { return lanes::wall_clock_ns(); };
+  std::int64_t (*steady)(void* context) = [](void*) { return engine::steady_ns(); };
+  std::int64_t (*wall)(void* context) = [](void*) { return engine::wall_clock_ns(); };
   // If set, the lane calls this function instead of sleeping in its inbox. The function must return early if
   // work arrives.
   void (*wait)(void* context, std::chrono::milliseconds timeout) = nullptr;
@@ -59,4 +59,4 @@ struct LaneClock {
   Clock::time_point now() const { return Clock::time_point(std::chrono::nanoseconds(steady_ns())); }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void add(MessageBatch& message_batch, Message& message) {
   const bool asks = static_cast<bool>(message.on_reply);
@@ -33,4 +33,4 @@ void add(MessageBatch& message_batch, Message& message) {
   if (asks) message_batch.callbacks.push_back(std::move(message.on_reply));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

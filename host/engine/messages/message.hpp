@@ -10,7 +10,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "host/engine/messages/message_batch.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Message {
   TypeNumber type;
@@ -32,4 +32,4 @@ struct Message {
 // Appends the message to the batch, and moves the message's `on_reply` into the batch.
 void add(MessageBatch& message_batch, Message& message);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

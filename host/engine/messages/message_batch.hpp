@@ -13,7 +13,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An entity's reply to an ask.
 struct Reply {
@@ -61,4 +61,4 @@ struct MessageBatch {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 constexpr std::size_t null_size = SIZE_MAX;
@@ -74,4 +74,4 @@ void Outbox::pop() {
   next_ = 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

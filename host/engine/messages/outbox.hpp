@@ -14,7 +14,7 @@
 
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t outbox_bytes_max = 64 * 1024 * 1024;
 
@@ -115,4 +115,4 @@ class Outbox {
   std::size_t bytes_max_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void OutgoingMessages::roll_back(const Mark& mark) {
   envelopes_.cut(mark.envelope_bytes);
@@ -74,4 +74,4 @@ void add_host_reply(OutgoingMessages& outgoing, const ReplyAddress& address, sho
   outgoing.add_unbounded(parts);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

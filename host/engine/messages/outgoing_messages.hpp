@@ -14,7 +14,7 @@
 
 #include "host/engine/messages/envelope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t outgoing_bytes_max = 16 * 1024 * 1024;
 
@@ -173,4 +173,4 @@ class OutgoingMessages {
 void add_host_reply(OutgoingMessages& outgoing, const ReplyAddress& address, shoal_status status,
                     std::string_view text);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr unsigned ticket_bits = 26;
 inline constexpr unsigned origin_bits = 14;
@@ -50,4 +50,4 @@ constexpr bool is_letter_again(std::uint64_t tag) {
   return origin_number_of(tag) == 0 && (ticket_of(tag) & sent_again) != 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include "host/engine/messages/outbox.hpp"
 #include "host/engine/messages/outgoing_messages.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Outputs {
   Outbox records = Outbox();
@@ -20,4 +20,4 @@ struct Outputs {
   std::size_t bytes() const { return records.bytes() + outgoing.bytes(); }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

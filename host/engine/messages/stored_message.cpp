@@ -4,7 +4,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t stored_only_if_active = 1;
@@ -53,4 +53,4 @@ std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields) {
   return ask;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

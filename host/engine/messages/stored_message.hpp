@@ -10,7 +10,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "journal/fields.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Appends fields to a string, with the interface of journal::FieldWriter.
 class FieldAppender {
@@ -35,4 +35,4 @@ void put_stored_ask(FieldAppender& fields, const EnvelopeParts& ask);
 // of range.
 std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include <memory>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Lane;
 
@@ -58,4 +58,4 @@ class TaskQueue {
   std::deque<Task> taken_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

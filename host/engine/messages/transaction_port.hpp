@@ -16,7 +16,7 @@
 #include "journal/ids.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An emit stream is the emits of one shard during one period in which a lane owns the shard's log.
 struct EmitStreamId {
@@ -99,4 +99,4 @@ class TransactionPort {
   virtual std::vector<TransactionEvent> take_events(LaneIndex lane) = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

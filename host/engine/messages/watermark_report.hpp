@@ -7,7 +7,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "journal/watermarks.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using journal::no_watermark;
 using journal::Watermarks;
@@ -30,4 +30,4 @@ struct WatermarkReport {
   bool operator==(const WatermarkReport&) const = default;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -106,4 +106,4 @@ std::vector<Ask> AskTable::close_of(TypeNumber type, ShardId shard, std::size_t 
   return closed;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -21,7 +21,7 @@
 #include "host/engine/messages/outgoing_messages.hpp"
 #include "host/engine/outputs/ask_window.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t asks_max = 1'000'000;
 inline constexpr std::size_t ask_copies_bytes_max = 256 * 1024 * 1024;
@@ -136,4 +136,4 @@ class AskTable {
   AskWindow window_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class AskWindow {
  public:
@@ -62,4 +62,4 @@ class AskWindow {
   std::uint64_t size_ = size_min * unit;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

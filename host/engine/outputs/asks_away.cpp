@@ -9,7 +9,7 @@
 #include "journal/fields.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void AsksAway::note(const Envelope& ask, AskTarget::Place place, HostIndex host) {
   if (Ask* own = asks_.find(ask.reply_to())) {
@@ -95,4 +95,4 @@ void AsksAway::tick(const std::function<void(const AskTarget&)>& visit) {
   for (const Hop& hop : hops_) visit(hop.target);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

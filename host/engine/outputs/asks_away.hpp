@@ -19,7 +19,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/outputs/ask_table.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class AsksAway {
  public:
@@ -59,4 +59,4 @@ class AsksAway {
   std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, Hop> notified_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 // Each kind of work has its own condition. As load rises, work that only adds load is stopped before work
 // that others are waiting for, so lanes that wait for one another do not deadlock.
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Capacity {
   bool in_producer = true;           // the Kafka producer accepts more records
@@ -24,4 +24,4 @@ struct Capacity {
   bool for_returned_turn() const { return for_waiting_messages && for_own_messages; }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

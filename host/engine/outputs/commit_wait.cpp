@@ -5,7 +5,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -48,4 +48,4 @@ void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
                      });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

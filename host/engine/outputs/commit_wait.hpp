@@ -6,7 +6,7 @@
 
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The error for a request to a shard that is still reading its log, or has lost it.
 Error without_log();
@@ -22,4 +22,4 @@ void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journa
 void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
                   std::function<void(Result<void>)> done);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

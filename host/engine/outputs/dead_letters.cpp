@@ -9,7 +9,7 @@
 #include "host/engine/turns/turn_capture.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 static_assert(name_of(DeadLetterReason{dead_letter_reasons}) == "unknown",
               "dead_letter_reasons must equal the number of reasons");
@@ -190,4 +190,4 @@ void DeadLetters::keep(DeadLetterEntry entry, DeadLetterReason reason, std::stri
   options_.log->add(options_.lane, std::move(entry));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

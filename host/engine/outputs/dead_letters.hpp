@@ -22,7 +22,7 @@
 #include "host/engine/turns/input.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the reason, followed by the detail if there is one.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
@@ -87,4 +87,4 @@ class DeadLetters {
   std::size_t stored_since_tick_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -177,4 +177,4 @@ std::int64_t DurableBatches::delay_ns(std::int64_t at_ns) const {
   return at_ns - oldest_ns;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

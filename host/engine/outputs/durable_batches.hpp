@@ -11,7 +11,7 @@
 #include "host/engine/outputs/output_sender.hpp"
 #include "host/engine/outputs/store_backlog.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Outputs and messages are released in the middle of a batch once they reach this size.
 inline constexpr std::size_t release_bytes = 1024 * 1024;
@@ -57,4 +57,4 @@ class DurableBatches {
   ClockReading now_;          // when the current release began
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

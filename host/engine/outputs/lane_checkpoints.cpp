@@ -10,7 +10,7 @@
 #include "host/engine/outputs/log_retention.hpp"
 #include "host/process/free_memory.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -107,4 +107,4 @@ void submit_appended(LaneContext& ctx, CommitWait wait) {
   ctx.pacer.submit_due();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/outputs/store_backlog.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Writes a bounded part of the checkpoints that are due or in progress, unless back-pressure forbids it. Call
 // it at each periodic tick of the lane.
@@ -19,4 +19,4 @@ void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
 // Requires: the lane has a log.
 void submit_appended(LaneContext& ctx, CommitWait wait);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::uint64_t log_parts_a_checkpoint = 4;
 
@@ -49,4 +49,4 @@ class LogRetention {
   std::uint64_t retained_limit_bytes_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/engine/outputs/remote_router.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -169,4 +169,4 @@ std::unique_ptr<MessageBatch> MessageRouter::take_local() {
   return std::exchange(local_, std::move(spare_));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

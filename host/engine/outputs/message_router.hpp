@@ -32,7 +32,7 @@
 #include "host/engine/outputs/ask_table.hpp"
 #include "host/engine/turns/catalogue.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RemoteRouter;
 
@@ -118,4 +118,4 @@ class MessageRouter {
   bool is_ending_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

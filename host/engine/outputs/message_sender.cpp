@@ -8,7 +8,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 shoal_status status_of(DeadLetterReason reason) {
   switch (reason) {
@@ -268,4 +268,4 @@ std::optional<DeadLetterEntry::Sender> MessageSender::sender_of(const Envelope& 
   return ask == nullptr || ask->on_reply ? std::nullopt : sender(ask->asker.type, ask->asker_id);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/outputs/message_router.hpp"
 #include "host/engine/outputs/remote_router.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the status that an asker receives for a dead letter.
 shoal_status status_of(DeadLetterReason reason);
@@ -135,4 +135,4 @@ class MessageSender {
   std::uint64_t last_ask_number_ = 0;             // the counter for the AskIds that this lane assigns
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/outputs/output_sender.hpp"
 #include "host/engine/outputs/store_backlog.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Outflow {
  public:
@@ -85,4 +85,4 @@ class Outflow {
   bool waits_for_producer_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

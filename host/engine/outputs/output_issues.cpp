@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -74,4 +74,4 @@ void log_lost_output(const RejectedOutput& output) {
       output.topic, output.reason);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

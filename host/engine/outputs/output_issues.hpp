@@ -8,7 +8,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/shard_tables/refused_emits.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Describes the first of the lane's durable shards whose outputs need attention, and counts the others.
 // Returns an empty string if there is none.
@@ -26,4 +26,4 @@ std::string describe_blocking_output(const RejectedOutput& output);
 void log_rejected_replay(const RejectedOutput& output);
 void log_lost_output(const RejectedOutput& output);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/outputs/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -180,4 +180,4 @@ void OutputSender::retry_logged() const {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/outputs/retained_outputs.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class OutputSender {
  public:
@@ -49,4 +49,4 @@ class OutputSender {
   RetainedOutputs retained_{ctx_};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/engine/messages/output_tag.hpp"
 #include "host/engine/partitions/source_reader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::uint32_t hold_for_messages(LaneContext& ctx, const Shard& shard) {
   Turn& turn = ctx.turn;
@@ -38,4 +38,4 @@ void release_message(LaneContext& ctx, std::uint64_t tag, std::uint32_t more) {
   release_output(ctx, origin, tag);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

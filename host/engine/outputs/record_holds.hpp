@@ -9,7 +9,7 @@
 
 #include "host/engine/context/lane_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Registers the asks and reliable tells of a turn for which `holds_record()` is true, and returns how many
 // there are.
@@ -30,4 +30,4 @@ void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag);
 // because the record is then consumed again.
 void release_message(LaneContext& ctx, std::uint64_t tag, std::uint32_t more = 0);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t waiting_bytes_to_hold_records = 1024 * 1024;
@@ -408,4 +408,4 @@ void RemoteRouter::end() {
   queues_.pay_all();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -26,7 +26,7 @@
 #include "host/engine/remote/leave_flushes.hpp"
 #include "host/engine/remote/routes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RemoteRouter {
  public:
@@ -182,4 +182,4 @@ class RemoteRouter {
   bool is_parting_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/outputs/output_issues.hpp"
 #include "host/engine/outputs/record_holds.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void RetainedOutputs::add(std::uint64_t tag, kafka::RecordCopy record, Failure failure) {
   const auto output = static_cast<OutputIndex>(output_of(tag));
@@ -69,4 +69,4 @@ void RetainedOutputs::finish(const RefusedEmits::Emits::node_type& output) const
   release_output(ctx_, origin, tag);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/shard_tables/refused_emits.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RetainedOutputs {
  public:
@@ -56,4 +56,4 @@ class RetainedOutputs {
   std::uint32_t added_count_ = 0;  // distinguishes several outputs of one record
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -67,4 +67,4 @@ void StoreBacklog::store_goes_on() {
   spdlog::info("lane {}: the state store is writable again", ctx_.options.index.value);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

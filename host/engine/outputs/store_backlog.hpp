@@ -16,7 +16,7 @@
 
 #include "host/engine/context/lane_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class StoreBacklog {
  public:
@@ -53,4 +53,4 @@ class StoreBacklog {
   std::vector<journal::ReadChunk> chunks_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

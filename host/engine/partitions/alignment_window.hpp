@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class AlignmentWindow {
  public:
@@ -38,4 +38,4 @@ class AlignmentWindow {
   std::size_t oldest_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "journal/crc32c.hpp"
 #include "journal/fields.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -69,4 +69,4 @@ std::optional<Offset> handed_start(std::string_view handover, const SourcePlan& 
   return std::nullopt;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 
 #include "host/engine/partitions/source_plan.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // This many entries fit into the 1,024 bytes that the cluster passes on for a handover.
 inline constexpr std::size_t handover_partitions_max = 51;
@@ -30,4 +30,4 @@ std::string handover_of(std::span<const SourcePlan> sources, std::string_view ea
 std::optional<Offset> handed_start(std::string_view handover, const SourcePlan& source,
                                    const PartitionPlan& partition);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

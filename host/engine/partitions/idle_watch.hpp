@@ -10,7 +10,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class IdleWatch {
  public:
@@ -34,4 +34,4 @@ class IdleWatch {
   std::int64_t since_ms_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

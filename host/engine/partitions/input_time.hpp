@@ -9,7 +9,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class InputTime {
  public:
@@ -36,4 +36,4 @@ class InputTime {
   Probe reached_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

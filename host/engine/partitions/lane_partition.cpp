@@ -6,7 +6,7 @@
 #include "host/engine/partitions/partition_time.hpp"
 #include "host/engine/partitions/pending_forwards.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 LanePartition::LanePartition(PartitionPlan plan, kafka::PartitionSlot slot, Shard& shard,
                              std::uint64_t assignment_id)
@@ -245,4 +245,4 @@ void LanePartition::end_tick() {
   was_empty_ = false;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

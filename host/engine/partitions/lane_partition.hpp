@@ -17,7 +17,7 @@
 #include "host/engine/shard_tables/offset_ledger.hpp"
 #include "host/kafka/partition_reader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A partition is paused while more than this many bytes of its records are queued at their entities.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
@@ -303,4 +303,4 @@ class LanePartition {
   std::uint32_t starved_ticks_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

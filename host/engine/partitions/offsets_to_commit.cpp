@@ -1,6 +1,6 @@
 #include "host/engine/partitions/offsets_to_commit.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Another host may have the partition of a shard that has lost its log.
 std::optional<Offset> reached_offset(const SourcePlan& source, const LanePartition& partition) {
@@ -34,4 +34,4 @@ std::vector<kafka::CommitPosition> offsets_to_commit(
   return positions;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

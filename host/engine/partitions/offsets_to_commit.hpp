@@ -9,7 +9,7 @@
 
 #include "host/engine/partitions/lane_partition.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns where the partition's next reader resumes, or nullopt if this host can't know.
 std::optional<Offset> reached_offset(const SourcePlan& source, const LanePartition& partition);
@@ -20,4 +20,4 @@ std::vector<kafka::CommitPosition> offsets_to_commit(
     const SourcePlan& source, std::span<const std::unique_ptr<LanePartition>> partitions,
     Offset (LanePartition::*known)() const);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

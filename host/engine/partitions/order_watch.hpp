@@ -9,7 +9,7 @@
 
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class OrderWatch {
  public:
@@ -42,4 +42,4 @@ class OrderWatch {
   std::vector<Slot> slots_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

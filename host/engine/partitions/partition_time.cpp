@@ -5,7 +5,7 @@
 
 #include "host/engine/turns/record_time.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -78,4 +78,4 @@ void PartitionTime::advance_if_idle(std::optional<Offset> finished) {
   if (is_idle && idle_ms > 0) watermark_->raise(end, idle_ms - idle_ms % step_ms);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/partitions/source_plan.hpp"
 #include "host/engine/shard_tables/partition_watermark.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class PartitionTime {
  public:
@@ -51,4 +51,4 @@ class PartitionTime {
   std::uint32_t stalled_ticks_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

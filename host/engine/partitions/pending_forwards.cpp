@@ -4,7 +4,7 @@
 
 #include "host/engine/turns/forwarded_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void count_forward(const LanePartition& partition, Offset offset) {
   PartitionCounters& counters = partition.counters();
@@ -62,4 +62,4 @@ void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const sh
     windows.limit_forwards(bytes_max);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

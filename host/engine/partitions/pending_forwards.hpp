@@ -6,7 +6,7 @@
 
 #include "host/engine/partitions/source_reader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Counts a record that has just been forwarded.
 void count_forward(const LanePartition& partition, Offset offset);
@@ -21,4 +21,4 @@ inline constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max
 // again, so it must not stall before it has reached that time.
 void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const shoal_record& next);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

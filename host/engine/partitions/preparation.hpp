@@ -10,7 +10,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "host/kafka/key_format.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Preparation {
   enum class IdFrom : std::uint8_t { key, json_key, message };
@@ -28,4 +28,4 @@ struct Preparation {
   bool reads_time = false;          // a record's time is its message's `event_time()`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

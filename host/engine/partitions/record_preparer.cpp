@@ -6,7 +6,7 @@
 #include "host/kafka/json_key.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -167,4 +167,4 @@ Prepared RecordPreparer::failure(const std::string& format, const modules::Conve
   return {.reason = DeadLetterReason::undecodable, .why = why_};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/modules/entity_type.hpp"
 #include "host/modules/format_table.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Prepared {
   bool is_ready() const { return !must_wait && reason == DeadLetterReason::none; }
@@ -59,4 +59,4 @@ class RecordPreparer {
   std::string why_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

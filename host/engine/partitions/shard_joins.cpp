@@ -6,7 +6,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -101,4 +101,4 @@ void ShardJoins::release() {
   for (const JoinInput& input : inputs_) input.reader->release();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/partitions/source_reader.hpp"
 #include "host/engine/partitions/timestamp_merge.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct JoinInput {
   SourceReader* reader = nullptr;
@@ -64,4 +64,4 @@ class ShardJoins {
   std::vector<std::size_t> cursors_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

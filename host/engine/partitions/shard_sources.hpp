@@ -16,7 +16,7 @@
 
 #include "host/engine/partitions/handover.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardSources {
  public:
@@ -69,4 +69,4 @@ class ShardSources {
   std::map<std::pair<TypeNumber, ShardId>, Feeds> shards_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

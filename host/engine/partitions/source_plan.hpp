@@ -25,7 +25,7 @@ namespace shoal::kafka {
 class GroupAssignment;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using SourceIndex = StrongId<struct SourceTag, std::uint32_t>;
 
@@ -137,4 +137,4 @@ inline constexpr std::string_view damaged_step =
 // Receives an issue on the lane's thread. [lane]
 using OnPartitionEvent = std::function<void(PartitionEvent)>;
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/partitions/offsets_to_commit.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -413,4 +413,4 @@ std::uint64_t SourceReader::unfinished() const {
   return total;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -24,7 +24,7 @@
 #include "host/engine/shard_tables/source_positions.hpp"
 #include "host/kafka/partition_reader.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RecordPreparer;
 
@@ -188,4 +188,4 @@ class SourceReader {
   Clock::time_point commit_not_before_{};  // delays the next commit after a failure
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 
 #include "host/engine/partitions/source_plan.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class StoppedPartitions {
  public:
@@ -35,4 +35,4 @@ class StoppedPartitions {
   std::map<Key, Offset> next_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

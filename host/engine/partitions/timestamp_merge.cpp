@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -38,4 +38,4 @@ std::size_t merge_by_timestamp(std::span<MergeInput> inputs, std::span<std::uint
   return count;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

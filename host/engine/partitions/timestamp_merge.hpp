@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <span>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct MergeInput {
   std::span<const std::int64_t> timestamps_ms{};  // of the next records; negative for a record that has none
@@ -24,4 +24,4 @@ struct MergeInput {
 // is 0.
 std::size_t merge_by_timestamp(std::span<MergeInput> inputs, std::span<std::uint32_t> order);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 
 #include "host/engine/shard_tables/source_positions.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Advice for the operator if the topic is not the same topic that the journal knows.
 inline constexpr std::string_view other_topic_step =
@@ -48,4 +48,4 @@ inline std::string why_other_topic(const RecordMark& known, ProofStep step, cons
       known.offset.value, known.timestamp_ms, found.timestamp_ms, other_topic_step);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

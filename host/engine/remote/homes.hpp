@@ -13,7 +13,7 @@
 
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A link to one incarnation (one process run) of another host. While both hosts live, whatever `send` accepts
 // reaches that host's `LaneGroup::receive` exactly once, in the order of each thread's calls. No call blocks.
@@ -66,4 +66,4 @@ struct Homes {
   bool is_leave_known = false;  // the members have acknowledged that this host is leaving
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

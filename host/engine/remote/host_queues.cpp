@@ -5,7 +5,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
@@ -300,4 +300,4 @@ std::optional<std::int64_t> HostQueues::waits_since_ns(std::size_t bytes) const 
   return since;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -25,7 +25,7 @@
 #include "host/engine/remote/section_pieces.hpp"
 #include "host/engine/remote/wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class HostQueues {
  public:
@@ -143,4 +143,4 @@ class HostQueues {
   std::vector<Queue*> busy_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

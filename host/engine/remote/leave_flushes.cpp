@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void LeaveFlushes::follow(const Homes& homes) {
   version_ = stamp_of(homes.version);
@@ -54,4 +54,4 @@ bool LeaveFlushes::has_departed(HostIndex host) const {
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

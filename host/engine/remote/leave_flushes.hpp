@@ -14,7 +14,7 @@
 
 #include "host/engine/remote/members.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LeaveFlushes {
  public:
@@ -64,4 +64,4 @@ class LeaveFlushes {
   std::map<LaneAddress, std::uint64_t> departed_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void Members::follow(std::shared_ptr<const Homes> homes) {
   homes_ = std::move(homes);
@@ -28,4 +28,4 @@ bool Members::has_ended(HostIndex host) const {
   return host < known_.size() && known_[host].member == nullptr && known_[host].uid == hosts_.uid_of(host);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

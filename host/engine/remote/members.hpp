@@ -13,7 +13,7 @@
 #include "host/engine/messages/hosts.hpp"
 #include "host/engine/remote/homes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Members {
  public:
@@ -57,4 +57,4 @@ class Members {
   std::set<HostIndex> unreachable_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

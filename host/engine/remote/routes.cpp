@@ -6,7 +6,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // After this long, even a lane that is never idle has consumed what a lost home sent earlier.
@@ -350,4 +350,4 @@ std::optional<std::int64_t> Routes::held_since_ns(std::size_t bytes) const {
   return since;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -28,7 +28,7 @@
 #include "host/engine/remote/members.hpp"
 #include "host/modules/number_map.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using ShardKey = std::pair<TypeNumber, ShardId>;
 inline ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type(), envelope.shard()}; }
@@ -179,4 +179,4 @@ class Routes {
   std::set<HostIndex> retired_;  // the members that were passed to `retire`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "journal/fields.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr char piece_marker = '\x82';  // in place of a section's version
@@ -51,4 +51,4 @@ Result<std::string> SectionJoiner::add(HostIndex from, std::string_view message)
   return std::move(partial_.extract(sender).mapped());
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

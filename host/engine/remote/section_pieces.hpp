@@ -13,7 +13,7 @@
 #include "host/engine/remote/homes.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The unsent part of a large section. [lane]
 class SectionPieces {
@@ -41,4 +41,4 @@ class SectionJoiner {
   std::map<std::pair<HostIndex, std::uint16_t>, std::string> partial_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint8_t section_version = 2;
@@ -313,4 +313,4 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

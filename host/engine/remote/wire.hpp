@@ -13,7 +13,7 @@
 #include "host/engine/messages/watermark_report.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Encodes a section: the envelopes that one lane (worker thread) sends to one host in a single transport
 // message. The writer reuses its buffer.
@@ -89,4 +89,4 @@ class SectionReader {
   std::uint16_t lane_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -1,6 +1,6 @@
 #include "host/engine/replicas/change_feed.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -93,4 +93,4 @@ void ChangeFeed::list_changes(PullAnswer& answer) const {
   answer.cursor.number = last_number_;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 
 #include "host/engine/replicas/pull_wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ChangeFeed {
  public:
@@ -87,4 +87,4 @@ class ChangeFeed {
   bool is_caught_up_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

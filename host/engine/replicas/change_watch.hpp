@@ -10,7 +10,7 @@
 
 #include "host/engine/replicas/replica_board.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ChangeWatch {
  public:
@@ -61,4 +61,4 @@ class ChangeWatch {
   std::vector<Change> pending_;  // at most the entities of three versions of each table
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

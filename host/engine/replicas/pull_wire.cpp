@@ -3,7 +3,7 @@
 #include "journal/fields.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -79,4 +79,4 @@ std::optional<PullAnswer> decode_pull_answer(std::string_view bytes) {
   return answer;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t replica_state_bytes_max = 512 * 1024;  // one entity's JSON
 
@@ -64,4 +64,4 @@ std::string encode_pull_answer(const PullAnswer& answer);
 std::optional<Pull> decode_pull(std::string_view bytes);
 std::optional<PullAnswer> decode_pull_answer(std::string_view bytes);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

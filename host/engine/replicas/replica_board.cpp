@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void ReplicaBoard::follow(const Replicas& wanted) {
   std::shared_ptr<const Replicas> former;  // released outside the lock
@@ -42,4 +42,4 @@ void ReplicaBoard::publish(std::size_t index, const ReplicaTable& table) {
   on_change_();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 
 #include "host/engine/replicas/replica_table.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct Replica {
   bool is_read() const { return !readers.empty(); }
@@ -82,4 +82,4 @@ class ReplicaBoard {
   std::shared_ptr<const Replicas> snapshot_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

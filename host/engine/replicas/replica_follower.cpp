@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::optional<std::int64_t> ReplicaFollower::next_due_ns() const {
   std::optional<std::int64_t> due_ns;
@@ -123,4 +123,4 @@ ReplicaProgress ReplicaFollower::progress() const {
   return progress;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

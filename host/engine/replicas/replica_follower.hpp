@@ -12,7 +12,7 @@
 #include "host/engine/replicas/pull_wire.hpp"
 #include "host/engine/replicas/replica_board.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReplicaFollower {
  public:
@@ -64,4 +64,4 @@ class ReplicaFollower {
   ReplicaTable table_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

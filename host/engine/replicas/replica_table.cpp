@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Calls `each(digit, items)` for each run of items with the same digit. Requires: they are ordered by hash.
 template <class Item, class Each>
@@ -107,4 +107,4 @@ void ReplicaTable::compare(const Node* former, const Node* node, const Visit& vi
   for (const Cell* erased : before) visit(erased->entry);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -18,7 +18,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "host/modules/decoded_objects.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ReplicaEntry {
   ReplicaEntry(std::string_view entity, std::string_view state, ShardId home)
@@ -102,4 +102,4 @@ class ReplicaTable {
   std::size_t bytes_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

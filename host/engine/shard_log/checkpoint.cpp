@@ -1,6 +1,6 @@
 #include "host/engine/shard_log/checkpoint.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -53,4 +53,4 @@ CheckpointWriter Checkpoint::writer() const {
           .step_bytes = std::min(checkpoint_part_bytes, needs_.log.record_bytes_max() / 2)};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

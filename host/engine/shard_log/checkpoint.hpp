@@ -15,7 +15,7 @@
 #include "host/engine/shard_log/log_ownership.hpp"
 #include "host/engine/shard_log/shard_tables.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // By default, a checkpoint is due when a shard's log has grown by this many bytes.
 inline constexpr std::size_t checkpoint_bytes_default = 4 * 1024 * 1024;
@@ -90,4 +90,4 @@ class Checkpoint {
   std::size_t earlier_bytes_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::vector<journal::OffsetRange> ranges_of(const SourcePositions::Position& position) {
   std::vector<journal::OffsetRange> ranges;
@@ -45,4 +45,4 @@ journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>
           std::span(headers).subspan(first), retained.record.timestamp_ms};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/shard_tables/source_positions.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::vector<journal::OffsetRange> ranges_of(const SourcePositions::Position& position);
 // Adds the position to `sources`, in pieces if it has many gaps. `rest` is the result of `ranges_of`.
@@ -19,4 +19,4 @@ void add_progress(const SourcePositions::Position& position, std::span<const jou
 // Appends the emit's headers to `headers`, which must not reallocate while the result is in use.
 journal::Emit emit_of(const RetainedEmit& retained, std::vector<journal::Header>& headers);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "host/engine/shard_log/shard_journal.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -118,4 +118,4 @@ std::int64_t CommitPacer::queued_ns(std::int64_t now_ns) const {
   return due_.empty() ? 0 : std::max<std::int64_t>(0, now_ns - due_.begin()->first.first);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

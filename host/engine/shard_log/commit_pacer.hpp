@@ -18,7 +18,7 @@
 #include "host/engine/shard_log/commit_schedule.hpp"
 #include "journal/lane_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardJournal;
 
@@ -78,4 +78,4 @@ class CommitPacer {
   bool has_news_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // What waits for a shard's commit, from the most to the least urgent.
 enum class CommitWait : std::uint8_t {
@@ -45,4 +45,4 @@ struct CommitSchedule {
   std::optional<std::int64_t> due_ns{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

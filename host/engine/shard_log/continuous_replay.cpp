@@ -2,7 +2,7 @@
 
 #include <variant>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -40,4 +40,4 @@ void ContinuousReplay::end_checkpoint() {
   checkpoint_.reset();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

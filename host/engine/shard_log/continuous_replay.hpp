@@ -18,7 +18,7 @@
 #include "host/engine/shard_tables/source_positions.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ContinuousReplay {
  public:
@@ -52,4 +52,4 @@ class ContinuousReplay {
   std::optional<Begun> checkpoint_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

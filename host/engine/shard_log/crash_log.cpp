@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void CrashLog::clear() {
   logged_ = {};
@@ -52,4 +52,4 @@ void CrashLog::append_to_checkpoint() {
   if (trace_.note().is_watched) log_.append_repeated(journal::Crashes{{}, trace_.note().encode()});
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/shard_log/log_appender.hpp"
 #include "host/engine/turns/turn_trace.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class CrashLog {
  public:
@@ -40,4 +40,4 @@ class CrashLog {
   std::uint64_t noted_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

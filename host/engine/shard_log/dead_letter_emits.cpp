@@ -8,7 +8,7 @@
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/engine/turns/partition_plan.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // Whether the turn's input is a forwarded record whose source has no dead-letter topic.
@@ -207,4 +207,4 @@ bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -18,7 +18,7 @@
 #include "host/engine/shard_log/recorder.hpp"
 #include "host/engine/turns/dead_letter_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class DeadLetterEmits {
  public:
@@ -80,4 +80,4 @@ class DeadLetterEmits {
   std::map<std::uint64_t, std::pair<LetterId, journal::SourcePosition>> oversized_;  // by tag
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/shard_log/checkpoint_items.hpp"
 #include "journal/record_codec.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -119,4 +119,4 @@ void Deliveries::append_tells(std::size_t block_bytes_max) const {
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

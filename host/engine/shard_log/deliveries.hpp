@@ -10,7 +10,7 @@
 #include "host/engine/shard_log/shard_tells.hpp"
 #include "host/engine/shard_log/transactional_emits.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Deliveries {
  public:
@@ -43,4 +43,4 @@ class Deliveries {
   journal::Sequence newest_emits_;  // the last log record with emits before the checkpoint
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

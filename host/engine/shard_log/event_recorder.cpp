@@ -1,6 +1,6 @@
 #include "host/engine/shard_log/event_recorder.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const void* slot,
                                         DurableState& state) {
@@ -54,4 +54,4 @@ void EventRecorder::replace_with_state(journal::RecordBody& body, const modules:
 // Effects that belong to no turn go into a States record without states.
 void EventRecorder::append_staged() { next_.append(journal::States{{}, next_.effects()}); }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/shard_log/next_record.hpp"
 #include "host/engine/shard_log/recorder.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EventRecorder final : public Recorder {
  public:
@@ -34,4 +34,4 @@ class EventRecorder final : public Recorder {
   journal::StoredState state_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/shard_log/shard_journal.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -130,4 +130,4 @@ bool HeldOutputs::has_part_of(const ShardJournal& journal) const {
   return !journal.held().parts.empty() || std::ranges::count(open_.parts, &journal, &Part::journal) > 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/shard_log/commit_schedule.hpp"
 #include "host/engine/shard_tables/offset_ledger.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardJournal;
 
@@ -143,4 +143,4 @@ class HeldOutputs {
   std::uint64_t sealed_number_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

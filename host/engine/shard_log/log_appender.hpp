@@ -20,7 +20,7 @@
 #include "journal/lane_log.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct TurnLimit {
   std::size_t bytes_max = 16 * 1024 * 1024;  // journal.turn_size_max
@@ -155,4 +155,4 @@ class LogAppender {
   std::uint64_t checkpoint_end_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -83,4 +83,4 @@ bool LogOwnership::has_lease(const ClockReading& now) const {
   return elapsed_ns < lease_ns_ - lease_ns_ / clock_drift;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -20,7 +20,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "journal/lane_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LogOwnership {
  public:
@@ -122,4 +122,4 @@ class LogOwnership {
   std::vector<Fragments> fragmented_;   // likewise, the log records with several fragments
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void LogReads::begin_reload(const journal::LogShard& shard) { of_shards_[shard].emplace_back(); }
 
@@ -44,4 +44,4 @@ void LogReads::drop(const journal::LogShard& shard) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

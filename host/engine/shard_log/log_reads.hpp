@@ -15,7 +15,7 @@
 #include "journal/entity_records.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LogReads {
  public:
@@ -47,4 +47,4 @@ class LogReads {
   std::unordered_map<journal::LogShard, Reads> of_shards_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

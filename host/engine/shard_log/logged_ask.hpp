@@ -8,7 +8,7 @@
 #include "host/engine/shard_log/open_asks.hpp"
 #include "host/engine/shard_tables/request_window.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The views point into `content`. An ask whose message cannot be read has none, and so ends in doubt.
 OpenAsks::Recovered read_open_ask(std::string_view content);
@@ -24,4 +24,4 @@ inline bool is_ask_key(const RequestKey& key) { return key.low % 2 == 1; }
 inline std::uint32_t slot_in(const RequestKey& key) { return static_cast<std::uint32_t>(key.low >> 9); }
 inline std::uint8_t hops_in(const RequestKey& key) { return static_cast<std::uint8_t>(key.low >> 1); }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/shard_log/remembered_log.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -126,4 +126,4 @@ void NextRecord::clear() {
   state_bytes_ = effect_bytes_ = 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -27,7 +27,7 @@
 #include "host/engine/turns/dead_letter_record.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An upper bound on the overhead of one turn's effects in a log record.
 inline constexpr std::size_t effects_bytes_beside = 96;
@@ -166,4 +166,4 @@ class NextRecord {
   std::vector<std::string_view> erased_views_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/shard_log/logged_ask.hpp"
 #include "host/engine/turns/stored_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // The memory of a retrying ask besides the two copies of its content: table entries, a timer and its last
@@ -274,4 +274,4 @@ std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(const Turn& turn) {
   return ask;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

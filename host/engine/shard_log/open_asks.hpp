@@ -20,7 +20,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A shard consumes no Kafka records while it has this many open asks.
 inline constexpr std::size_t shard_asks_max = 16 * 1024;
@@ -170,4 +170,4 @@ class OpenAsks {
   std::int64_t now_ns_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 #include "host/engine/messages/output_tag.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Shard;
 class SourceReader;
@@ -63,4 +63,4 @@ class Origins {
   std::uint64_t next_ = 0;  // the number that was reused last
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -235,4 +235,4 @@ bool PendingEmits::resend(Outbox& outbox) {
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

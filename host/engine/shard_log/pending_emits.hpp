@@ -22,7 +22,7 @@
 #include "host/kafka/record_sender.hpp"
 #include "journal/lane_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Parses the id that the host has added as the record's last header.
 std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record);
@@ -155,4 +155,4 @@ class PendingEmits {
   std::set<journal::EmitId> repeated_;  // the emits from before it that have been replayed since
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

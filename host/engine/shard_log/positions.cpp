@@ -6,7 +6,7 @@
 #include "cluster/version.hpp"
 #include "host/engine/shard_tables/partition_watermark.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -187,4 +187,4 @@ void Positions::clear() {
   begun_ = 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

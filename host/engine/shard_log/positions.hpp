@@ -24,7 +24,7 @@
 #include "host/engine/turns/durable_turn.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class PartitionWatermark;
 
@@ -143,4 +143,4 @@ class Positions {
   std::uint64_t begun_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

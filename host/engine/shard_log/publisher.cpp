@@ -8,7 +8,7 @@
 #include "journal/lane_log.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -94,4 +94,4 @@ shoal_status Publisher::emit(Turn& turn, shoal_bytes value, shoal_codec codec,
   return status;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

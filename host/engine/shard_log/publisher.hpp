@@ -15,7 +15,7 @@
 #include "host/engine/shard_log/recorder.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Each function returns OK, or the status of the failed emit, with the reason set as the turn's error. The
 // record's key is the id of the turn's entity.
@@ -40,4 +40,4 @@ class Publisher {
   std::vector<std::uint8_t> state_;  // a reused buffer
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -1,6 +1,6 @@
 #include "host/engine/shard_log/record_forwarder.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 TellMark RecordForwarder::stage(const Turn& turn, const shoal_record& record, ShardId receiver,
                                 const StoredTell& tell) const {
@@ -19,4 +19,4 @@ TellMark RecordForwarder::stage(const Turn& turn, const shoal_record& record, Sh
   return mark;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/shard_log/next_record.hpp"
 #include "host/engine/shard_log/recorder.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RecordForwarder {
  public:
@@ -35,4 +35,4 @@ class RecordForwarder {
   Needs needs_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The journal's bookkeeping for one durable entity. It is stored next to the entity's slot, which is the
 // memory that holds the entity's object.
@@ -65,4 +65,4 @@ inline std::string why_too_large(const Turn& turn, std::string_view effects, con
          (keeps_record ? "; each ordered ask includes a copy of the turn's Kafka record" : "");
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void RememberedLog::started(std::string_view id, Start start) {
   if (const auto found = stopped_.find(id); found != stopped_.end()) stopped_.erase(found);
@@ -74,4 +74,4 @@ void RememberedLog::clear() {
   stopped_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

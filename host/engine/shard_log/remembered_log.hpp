@@ -18,7 +18,7 @@
 #include "host/engine/shard_tables/remembered.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An upper bound on the overhead of an entity id in a log record.
 inline constexpr std::size_t id_bytes_beside = 8;
@@ -66,4 +66,4 @@ class RememberedLog {
   std::vector<std::string_view> id_views_;  // this buffer is reused for each log record
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

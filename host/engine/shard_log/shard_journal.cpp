@@ -10,7 +10,7 @@
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -485,4 +485,4 @@ void ShardJournal::flush() {
   if (next_.has_content()) recorder_->append_staged();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

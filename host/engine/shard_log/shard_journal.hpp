@@ -33,7 +33,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "journal/lane_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A shard accepts no new work while this much of its output waits for Kafka.
 struct StalledBytes {
@@ -357,4 +357,4 @@ class ShardJournal {
   std::string description_;  // the JSON of the entity whose turn is being recorded
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

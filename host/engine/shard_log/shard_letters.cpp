@@ -6,7 +6,7 @@
 
 #include "journal/hex.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 void append_mark(std::vector<journal::LetterMark>& marks, const journal::LetterMark& mark) {
@@ -86,4 +86,4 @@ void ShardLetters::clear() {
   staged_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

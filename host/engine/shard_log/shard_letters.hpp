@@ -15,7 +15,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "journal/lane_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardLetters {
  public:
@@ -64,4 +64,4 @@ class ShardLetters {
   std::vector<journal::LetterMark> staged_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/turns/durable_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t answer_bytes_beside = 64;  // the maximum overhead of an outcome in a record
@@ -360,4 +360,4 @@ void ShardRequests::clear() {
   staged_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

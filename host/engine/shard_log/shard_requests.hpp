@@ -21,7 +21,7 @@
 #include "host/engine/turns/turn_result.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // How long a receiver keeps the outcome of an ask that a durable asker has logged. The value, 7 days, equals
 // Kafka's default expiry of transactional ids.
@@ -121,4 +121,4 @@ class ShardRequests {
   std::vector<journal::AskAnswer> views_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -81,4 +81,4 @@ bool ShardTables::drop_some() {
   return is_freed;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/shard_log/shard_watermarks.hpp"
 #include "host/engine/shard_tables/reminders.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // `write_checkpoint` appends the table's next part, and returns true when the table is complete. It is called
 // again while a later table is incomplete, and must then append nothing. An item may change before or after
@@ -87,4 +87,4 @@ class ShardTables {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include "host/engine/turns/forwarded_record.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -124,4 +124,4 @@ void ShardTells::take_back() {
   recorded();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

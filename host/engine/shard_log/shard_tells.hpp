@@ -19,7 +19,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardTells {
  public:
@@ -134,4 +134,4 @@ void ShardTells::take_acknowledgements(Tell&& tell) {
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

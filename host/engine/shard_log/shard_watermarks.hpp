@@ -11,7 +11,7 @@
 #include "host/engine/shard_log/log_appender.hpp"
 #include "host/engine/shard_tables/checkpoint_writer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardWatermarks {
  public:
@@ -58,4 +58,4 @@ class ShardWatermarks {
   std::int64_t awaited_ms_ = awaits_any_advance;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

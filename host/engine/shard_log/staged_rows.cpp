@@ -6,7 +6,7 @@
 #include <bit>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void StagedRows::add(const journal::Reminder& change) {
   add(change, change.is_row() ? Kind::row : Kind::reminder);
@@ -60,4 +60,4 @@ std::span<const journal::Reminder> StagedRows::coalesce() {
   return views_;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

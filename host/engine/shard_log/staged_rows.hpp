@@ -13,7 +13,7 @@
 
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class StagedRows {
  public:
@@ -50,4 +50,4 @@ class StagedRows {
   std::vector<journal::Reminder> views_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -168,4 +168,4 @@ void StateRecorder::drop_staged_states() {
   bytes_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 #include "host/engine/shard_log/next_record.hpp"
 #include "host/engine/shard_log/recorder.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the hash that is used to detect whether a turn has changed an entity's serialized state. The hash
 // covers the state's format version, because the same bytes may mean something else in another version.
@@ -71,4 +71,4 @@ class StateRecorder final : public Recorder {
   std::vector<journal::StoredState> views_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/counters/dead_letter.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void TransactionalEmits::replay(const journal::Producer& record) {
   producer_ = record.transactional_id;
@@ -251,4 +251,4 @@ void TransactionalEmits::resubmit() {
   shared_->port->resubmit(*stream_, batches_);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

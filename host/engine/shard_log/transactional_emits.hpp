@@ -22,7 +22,7 @@
 #include "host/engine/shard_log/pending_emits.hpp"
 #include "host/engine/shard_tables/checkpoint_writer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TransactionalEmits {
  public:
@@ -144,4 +144,4 @@ class TransactionalEmits {
   journal::Sequence replaced_{};  // the log record of the last replacement, until it is committed
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

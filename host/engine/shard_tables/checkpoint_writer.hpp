@@ -7,7 +7,7 @@
 
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct CheckpointWriter {
   std::function<void(const journal::RecordBody&)> append;
@@ -15,4 +15,4 @@ struct CheckpointWriter {
   std::size_t step_bytes = 0;      // about how much a table should append in one call; fits into a log record
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

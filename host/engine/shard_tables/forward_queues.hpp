@@ -12,7 +12,7 @@
 
 #include "host/engine/messages/envelope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t forward_queue_bytes_max = 8 * 1024 * 1024;
 
@@ -86,4 +86,4 @@ class ForwardQueues {
   std::size_t bytes_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "journal/fields.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -127,4 +127,4 @@ bool LastChanges::drop_some() {
   return entries_.empty();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@
 #include "host/engine/shard_tables/checkpoint_writer.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LastChanges {
  public:
@@ -88,4 +88,4 @@ class LastChanges {
   std::size_t unwalked_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

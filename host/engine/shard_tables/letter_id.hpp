@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct LetterId {
   static constexpr unsigned counter_bits = 44;  // the higher bits of `number` hold the issuer plus 1, or 0
@@ -42,4 +42,4 @@ struct LetterStamp {
   LetterOrder order;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

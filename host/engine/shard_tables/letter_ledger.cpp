@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void LetterLedger::apply(const journal::LetterMark& mark) {
   if (mark.event == journal::LetterEvent::reset) {
@@ -46,4 +46,4 @@ std::vector<journal::LetterMark> LetterLedger::walk(std::size_t marks_max) {
   return marks;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/shard_tables/letter_id.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An upper bound on the size of a LetterMark in a log record.
 inline constexpr std::size_t letter_mark_bytes = 32;
@@ -53,4 +53,4 @@ class LetterLedger {
   std::optional<Last> walked_through_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 constexpr std::size_t first_capacity = 64;
@@ -91,4 +91,4 @@ void OffsetLedger::grow() {
   ring_ = std::move(larger);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class RecordEnd : std::uint8_t { done, dead_letter };
 
@@ -92,4 +92,4 @@ class OffsetLedger {
   std::int64_t last_offset_;  // the offset of the record that was added last
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

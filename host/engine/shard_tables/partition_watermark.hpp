@@ -11,7 +11,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class PartitionWatermark {
  public:
@@ -59,4 +59,4 @@ class PartitionWatermark {
   std::int64_t timestamp_ms_ = -1;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

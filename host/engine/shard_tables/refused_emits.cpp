@@ -10,7 +10,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -123,4 +123,4 @@ void RefusedEmits::end_round(std::int64_t now_ns) {
   due_ns_ = now_ns + refused_pauses.pause_ms(++rounds_, 0) * ns_per_ms;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -26,7 +26,7 @@
 #include "host/kafka/record_sender.hpp"
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Marks a dead letter that was truncated to fit into its topic.
 inline constexpr std::string_view cut_header = "shoal-cut";
@@ -133,4 +133,4 @@ class RefusedEmits {
   bool is_cut_ = false;        // a dead letter was truncated, and is retried at once
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -218,4 +218,4 @@ std::vector<std::string_view> Remembered::walk(std::size_t bytes, std::size_t be
   return ids;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

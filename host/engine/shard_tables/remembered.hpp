@@ -18,7 +18,7 @@
 
 #include "host/base/hash_index.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Remembered {
  public:
@@ -112,4 +112,4 @@ class Remembered {
   std::size_t walk_end_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -197,4 +197,4 @@ void Reminders::unschedule(Row& row) {
   is_alarm_next_ = is_on_clock;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

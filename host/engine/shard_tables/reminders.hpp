@@ -18,7 +18,7 @@
 
 #include "host/engine/shard_tables/rows.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // NOLINTNEXTLINE(bugprone-string-constructor): unlike that of a default view, its data is not null
 inline constexpr std::string_view alarm_name{"", 0};
@@ -151,4 +151,4 @@ class Reminders {
 // The size that a new reminder would add, including overhead.
 std::size_t reminder_bytes(std::string_view entity, std::string_view name, std::size_t content_bytes);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t requests_dropped_at_once = 256;
@@ -151,4 +151,4 @@ void RequestWindow::walk(std::size_t bytes, const Visit& visit) {
   walk_from_.reset();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

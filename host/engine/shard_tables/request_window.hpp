@@ -26,7 +26,7 @@
 #include "host/engine/shard_tables/token_share.hpp"
 #include "shoal/abi/base.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t request_id_bytes_max = 64;  // the size limit for a key that a module chooses
 
@@ -181,4 +181,4 @@ class RequestWindow {
   std::uint32_t oldest_generation_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include <atomic>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct RowBudget {
   explicit RowBudget(std::uint64_t limit_bytes, std::uint64_t overdraft = 0)
@@ -28,4 +28,4 @@ struct RowBudget {
   std::atomic<std::uint64_t> timed_bytes{0};  // the part of `bytes_used` that timed types have
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

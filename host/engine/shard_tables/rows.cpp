@@ -8,7 +8,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -269,4 +269,4 @@ void Rows::report_bytes() {
   reported_bytes_ = rounded;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

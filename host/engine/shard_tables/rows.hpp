@@ -19,7 +19,7 @@
 #include "host/engine/shard_tables/row_budget.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The header of a row. The id, the key and the value follow it in the same allocation. A row keeps its
 // address until it is erased, or gets a value of another size.
@@ -135,4 +135,4 @@ class Rows {
   std::optional<std::pair<std::string, std::string>> walked_to_;  // the id and key that were visited last
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "journal/crc32c.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -76,4 +76,4 @@ void SourcePositions::finished_below(std::uint32_t source, Partition partition, 
   if (last.offset >= position.last.offset) position.last = last;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

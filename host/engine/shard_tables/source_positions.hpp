@@ -16,7 +16,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The fingerprint of a Kafka record in a partition.
 struct RecordMark {
@@ -97,4 +97,4 @@ class SourcePositions {
   mutable std::size_t recent_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 TellArrival TellArrivals::classify(const TellMark& tell, HostIndex from) {
   Sender& sender = sender_of(tell);
@@ -51,4 +51,4 @@ bool TellArrivals::want_refused() {
   return any;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

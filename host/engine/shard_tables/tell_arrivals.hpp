@@ -15,7 +15,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "host/engine/shard_tables/source_positions.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class TellArrival : std::uint8_t {
   next,         // the tell is the next in its sender's order, and may run
@@ -133,4 +133,4 @@ void TellArrivals::take_acknowledgements(Tell&& tell) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

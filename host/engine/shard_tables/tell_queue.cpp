@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 constexpr std::size_t compacted_at_once = 64;
@@ -64,4 +64,4 @@ void TellQueue::set_record(std::size_t index, journal::Sequence record) {
   for (; index < size(); ++index) tells_[first_ + index].record = record.value;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 
 #include "journal/tell_block.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using journal::StoredTell;
 
@@ -65,4 +65,4 @@ class TellQueue {
   std::size_t begin_ = 0;  // the offset at which `bytes_` begins
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

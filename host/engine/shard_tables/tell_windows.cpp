@@ -7,7 +7,7 @@
 #include "journal/ids.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::uint32_t number_of_sink(std::string_view type) {
   return journal::crc32c(type, journal::crc32c("entity:"));
@@ -260,4 +260,4 @@ void TellWindows::clear() {
   holding_ = 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

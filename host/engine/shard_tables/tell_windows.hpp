@@ -27,7 +27,7 @@
 #include "journal/record.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // When a window reaches either of these sizes, the shard stops consuming Kafka records.
 inline constexpr std::size_t tell_window_max = 4096;
@@ -288,4 +288,4 @@ void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& s
   window.resend_from.reset();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using TokenShare = StrongId<struct TokenShareTag, std::uint32_t>;
 
@@ -28,4 +28,4 @@ inline TokenShare token_share_of(std::string_view key) {
   return TokenShare{1 + hash % (token_share_count - 1)};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void UnloggedRecords::add(const journal::SourcePosition& position) {
   const auto is_of_partition = [&](const journal::SourcePosition& run) {
@@ -27,4 +27,4 @@ void UnloggedRecords::add(const journal::SourcePosition& position) {
   runs_.push_back(position);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

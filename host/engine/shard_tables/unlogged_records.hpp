@@ -13,7 +13,7 @@
 
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::size_t position_bytes_max = 64;  // the largest size of one run in a log record
 
@@ -32,4 +32,4 @@ class UnloggedRecords {
   std::vector<journal::SourcePosition> runs_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

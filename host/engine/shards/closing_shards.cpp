@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -188,4 +188,4 @@ void ClosingShards::lane_ended() {
   for (Closing& closing : std::exchange(closing_, {})) closing.done(std::move(closing.closed));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/inputs/reply_run.hpp"
 #include "host/engine/shards/durable_shards.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The result of closing a shard: the Kafka sources that fed the shard, with the offsets at which consuming
 // should continue.
@@ -101,4 +101,4 @@ class ClosingShards {
   std::int64_t slice_until_ns_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/turns/dead_letter_record.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -601,4 +601,4 @@ void DurableShards::store_failed(const journal::StoreFailed& outcome) {
   recreate(*shard);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

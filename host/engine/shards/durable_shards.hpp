@@ -21,7 +21,7 @@
 #include "host/engine/inputs/record_run.hpp"
 #include "journal/record_codec.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class DurableShards final : private journal::LogListener, private journal::StoreListener {
  public:
@@ -141,4 +141,4 @@ class DurableShards final : private journal::LogListener, private journal::Store
 // records that remain unacknowledged.
 inline constexpr std::chrono::seconds last_reports_timeout{1};
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

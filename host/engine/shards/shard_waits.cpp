@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -48,4 +48,4 @@ void publish_shard_waits(LaneContext& ctx, const LaneSources& sources, const Sto
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,10 +11,10 @@
 #include "host/engine/inputs/lane_sources.hpp"
 #include "host/engine/outputs/store_backlog.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Call it at each tick. `recovery_steps` is the result of DurableShards::recovery_steps. [lane]
 void publish_shard_waits(LaneContext& ctx, const LaneSources& sources, const StoreBacklog& backlog,
                          std::uint64_t recovery_steps);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

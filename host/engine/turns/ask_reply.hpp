@@ -9,7 +9,7 @@
 #include "host/engine/messages/envelope.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct AskReply {
   shoal_reply reply;
@@ -26,4 +26,4 @@ struct AskReply {
   journal::Behind behind{};              // that of the turn that asked
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

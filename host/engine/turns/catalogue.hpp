@@ -17,7 +17,7 @@
 #include "host/modules/entity_type.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Catalogue {
  public:
@@ -86,4 +86,4 @@ class Catalogue {
   std::set<std::string, std::less<>> expected_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "host/engine/messages/stored_message.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Crash take_crash(journal::FieldReader& reader) {
   const auto text = [&reader](std::size_t bytes_max) {
@@ -43,4 +43,4 @@ std::string encode_crash(const Crash& crash) {
   return bytes;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "journal/fields.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // What made the entity's code run. The values are stored.
 enum class CrashCause : std::uint8_t {
@@ -92,4 +92,4 @@ void put_crash(Sink& sink, const BasicCrash<Text>& crash) {
 Crash take_crash(journal::FieldReader& reader);
 std::string encode_crash(const Crash& crash);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/turns/crash_list.hpp"
 #include "host/engine/turns/solo_lock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class CrashBoard {
  public:
@@ -62,4 +62,4 @@ class CrashBoard {
   std::shared_ptr<const CrashList> list_ = std::make_shared<CrashList>();
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "cluster/version.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -92,4 +92,4 @@ void CrashList::resume(TypeNumber type) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

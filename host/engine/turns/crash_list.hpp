@@ -11,7 +11,7 @@
 
 #include "host/engine/turns/crash.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::uint32_t crashes_to_park = 3;
 inline constexpr std::uint32_t crashes_to_suspend = 5;  // within `crash_window_ms`
@@ -54,4 +54,4 @@ class CrashList {
   std::vector<Crash> crashes_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -25,7 +25,7 @@
 #include "host/engine/turns/turn_identity.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -354,4 +354,4 @@ CrashWitness::~CrashWitness() {
   ::sigaltstack(&none, nullptr);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

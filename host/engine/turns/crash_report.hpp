@@ -21,7 +21,7 @@ namespace shoal::modules {
 class Generation;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::chrono::milliseconds crash_notice_timeout{2'000};
 
@@ -76,4 +76,4 @@ class CrashWitness {
   std::unique_ptr<std::byte[]> stack_;  // the signal stack; null if the thread already had one
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

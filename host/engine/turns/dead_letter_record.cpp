@@ -12,7 +12,7 @@
 #include "host/engine/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -243,4 +243,4 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& record) {
   return entry;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -21,7 +21,7 @@
 #include "host/modules/entity_type.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct PartitionPlan;
 
@@ -90,4 +90,4 @@ DeadLetterRecord::Cause cause_of(const Turn& turn, DeadLetterReason reason, cons
 // Converts a dead letter from a shard's log into an entry for `shoal dead-letters`.
 DeadLetterEntry entry_of(const kafka::RecordCopy& record);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "journal/record.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -124,4 +124,4 @@ void DurableTurn::change_reminder(std::string_view entity, const ReminderChange&
   reminder_bytes_ += entity.size() + change.name.size() + change.content.size() + logged_row_bytes_beside;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Every Kafka record that a durable entity emits has this header, with the value
 // JOURNAL/TYPE/SHARD/SEQUENCE/INDEX. After a crash, a record may be sent again with the same id.
@@ -226,4 +226,4 @@ class DurableTurn {
   std::vector<std::uint8_t> bytes_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

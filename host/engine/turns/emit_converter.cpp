@@ -6,7 +6,7 @@
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/utf8.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -80,4 +80,4 @@ Result<void> EmitConverter::convert(const SinkFormat& format, shoal_codec codec,
                          record.value);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

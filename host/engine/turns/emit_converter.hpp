@@ -9,7 +9,7 @@
 #include "host/modules/format.hpp"
 #include "shoal/buffer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EmitConverter {
  public:
@@ -36,4 +36,4 @@ class EmitConverter {
   kafka::KeyBuffer built_in_key_{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct TimerChange {
   std::string name;
@@ -52,4 +52,4 @@ struct EntityChanges {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/engine/turns/turn_capture.hpp"
 #include "host/process/random_number.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -130,4 +130,4 @@ void EntityWatches::end(TurnCapture& capture) {
     watch->bytes -= captured_bytes(*watch->turns.front());
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@ struct CapturedTurns;
 struct TurnCursor;
 }  // namespace shoal::management
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TurnCapture;
 
@@ -62,4 +62,4 @@ class EntityWatches {
   SenderOf sender_of_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "shoal/abi/format.h"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -93,4 +93,4 @@ std::optional<std::string> ForwardedRecord::letter_sink() const {
   return fmt::format("{}{}", dead_letters_prefix, letter_topic_);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

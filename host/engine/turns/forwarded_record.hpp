@@ -11,7 +11,7 @@
 
 #include "host/engine/turns/stored_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ForwardSettings {
   std::uint32_t source_number = 0;         // see LanePartition
@@ -58,4 +58,4 @@ class ForwardedRecord {
   std::string decompressed_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

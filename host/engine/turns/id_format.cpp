@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 IdFormat::IdFormat(const detail::ShardFunction& function) : separator_(function.separator) {
   if (function.partitioner == detail::number_partitioner) kind_ = Kind::number;
@@ -25,4 +25,4 @@ Error IdFormat::refusal(std::string_view type, std::uint32_t shard_count) const 
       separator_.empty() ? "" : fmt::format(", or that has one before the first \"{}\"", separator_));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

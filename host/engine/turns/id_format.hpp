@@ -9,7 +9,7 @@
 #include "shoal/base/result.hpp"
 #include "shoal/detail/partitioners.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class IdFormat {
  public:
@@ -39,4 +39,4 @@ class IdFormat {
   std::string separator_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -18,7 +18,7 @@
 #include "host/engine/turns/scheduled_turn.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A call that the host makes of its own accord, such as a constructor, a timer or `on_stop`.
 struct OwnCall {
@@ -141,4 +141,4 @@ struct Input {
   }
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

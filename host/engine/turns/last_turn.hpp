@@ -6,7 +6,7 @@
 #include "host/engine/turns/turn_capture.hpp"
 #include "host/modules/entity_type.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // `slot` points to the entity's object. If `on_stop` fails, only its own effects are discarded, not those
 // that `turn` has collected before. The entity is destroyed either way. `capture` may be null.
@@ -26,4 +26,4 @@ inline void run_last_turn(const modules::EntityType& type, void* slot, Turn& tur
   turn.changes().replies.resize(replies);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 
 #include "host/engine/shard_tables/refused_emits.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 template <class Number>
@@ -102,4 +102,4 @@ std::optional<LetterId> parse_letter_id(std::string_view text) {
   return parse_number_pair<LetterId>(text, 16);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/shard_tables/letter_id.hpp"
 #include "host/kafka/record_sender.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The original headers come first. The host's headers begin with `reason`.
 namespace letter_header {
@@ -91,4 +91,4 @@ std::string text_of(const LetterId& id);
 std::string text_of(const LetterOrder& order);
 std::optional<LetterId> parse_letter_id(std::string_view text);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::string letter_signature(std::string_view secret, shoal_bytes key, shoal_bytes value,
                              std::span<const shoal_header> headers) {
@@ -56,4 +56,4 @@ bool is_signed_letter(const kafka::RecordCopy& record, std::span<const std::stri
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

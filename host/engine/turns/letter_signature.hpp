@@ -9,7 +9,7 @@
 #include "host/kafka/record_sender.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the value of the header letter_header::signature, in hexadecimal. Headers of that name are ignored.
 std::string letter_signature(std::string_view secret, shoal_bytes key, shoal_bytes value,
@@ -17,4 +17,4 @@ std::string letter_signature(std::string_view secret, shoal_bytes key, shoal_byt
 // Whether the record has the signature of one of the secrets.
 bool is_signed_letter(const kafka::RecordCopy& record, std::span<const std::string> secrets);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/turns/turn_effects.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -392,4 +392,4 @@ shoal_status MessageEffects::forward_ask(Turn& turn, EnvelopeParts& parts) {
   return SHOAL_STATUS_OK;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -164,4 +164,4 @@ void OwnedInput::copy(const RecordView& view) {
   input_.content = RecordView{own.get(), view.message};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

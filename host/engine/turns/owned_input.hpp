@@ -12,7 +12,7 @@
 
 #include "host/engine/turns/input.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class OwnedInput {
  public:
@@ -49,4 +49,4 @@ class OwnedInput {
   bool is_skipped_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

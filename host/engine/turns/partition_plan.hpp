@@ -11,7 +11,7 @@
 #include "host/engine/messages/outbox.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct PartitionPlan {
   // False if the partition's shard is on another host, or the start offset is not known yet.
@@ -46,4 +46,4 @@ struct PartitionPlan {
   std::string offsets_name{};  // see config::Source
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

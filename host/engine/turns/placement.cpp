@@ -6,7 +6,7 @@
 #include "host/kafka/partitioner.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Placement::Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways, IdFormat ids)
     : shard_count_(shard_count), ids_(std::move(ids)), stays_(shard_count), left_((1U << ways.size()) - 1) {
@@ -66,4 +66,4 @@ bool Placement::settle(shoal_bytes id, ShardId shard) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

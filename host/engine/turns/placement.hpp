@@ -31,7 +31,7 @@
 #include "shoal/base/bytes.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The partition of a key, given the number of partitions.
 using PartitionOf = std::uint32_t (*)(shoal_bytes key, std::uint32_t partition_count);
@@ -153,4 +153,4 @@ inline bool is_entity_id(std::string_view id, const Placement& placement) {
   return !id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && placement.accepts(id);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

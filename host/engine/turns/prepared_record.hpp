@@ -9,7 +9,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline shoal_bytes entity_id_of(const shoal_record& record) {
   return is_null(record.entity_id) ? record.key : record.entity_id;
@@ -33,4 +33,4 @@ inline std::size_t payload_bytes(const shoal_record& record) {
   return record.key.size + record.value.size + record.entity_id.size + record.body.size;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "journal/event_time.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Sets the record's time if that is its timestamp. RecordPreparer reads a message's time.
 inline void stamp_record(shoal_record& record, const config::SourceTime& rules) {
@@ -59,4 +59,4 @@ inline std::string why_untimely(const shoal_record& record, std::int64_t waterma
   return why_late(watermark_ms - record.event_time_ms);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/turns/durable_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 ReplayedLetter::ReplayedLetter(Letter read, Target to) : letter(std::move(read)), target(std::move(to)) {
   for (const auto& [name, value] : letter.record.headers) {
@@ -98,4 +98,4 @@ void ReplayedLetter::restore_reply() {
   reply.trace = management::TraceContext::parse(traceparent());
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/turns/letter.hpp"
 #include "host/engine/turns/turn_result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReplayedLetter : public std::enable_shared_from_this<ReplayedLetter> {
  public:
@@ -60,4 +60,4 @@ class ReplayedLetter : public std::enable_shared_from_this<ReplayedLetter> {
   std::optional<AskReply> reply_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -87,4 +87,4 @@ void RowChanges::restore() {
   forget();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

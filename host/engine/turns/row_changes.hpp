@@ -14,7 +14,7 @@
 
 #include "host/engine/shard_tables/rows.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An upper bound on the overhead of a row or a reminder in a log record.
 inline constexpr std::size_t logged_row_bytes_beside = 20;
@@ -83,4 +83,4 @@ class RowChanges {
   std::string text_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ScheduledTurn {
   // Whether it is an entry of the shard's Reminders.
@@ -22,4 +22,4 @@ struct ScheduledTurn {
   std::uint64_t interval_ms = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

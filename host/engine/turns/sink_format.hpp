@@ -13,7 +13,7 @@ namespace shoal::modules {
 class FormatWriter;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct SinkFormat {
   bool operator==(const SinkFormat&) const = default;
@@ -33,4 +33,4 @@ inline bool are_open(const SinkFormats& formats) {
   return std::ranges::all_of(formats, [](const auto& entry) { return entry.second.is_open; });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@
 #include "host/engine/messages/outbox.hpp"
 #include "host/engine/turns/sink_format.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SinkNames {
  public:
@@ -73,4 +73,4 @@ class SinkNames {
   std::map<std::string, OutputIndex, std::less<>> newest_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <atomic>
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SoloLock {
  public:
@@ -35,4 +35,4 @@ class SoloLock {
   std::atomic<std::uint64_t> spares_taken_{0};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

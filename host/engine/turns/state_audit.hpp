@@ -9,7 +9,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/modules/entity_type.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class StateAudit {
  public:
@@ -55,4 +55,4 @@ class StateAudit {
   std::vector<std::uint8_t> expected_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

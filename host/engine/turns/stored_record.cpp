@@ -3,7 +3,7 @@
 #include "journal/event_time.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -89,4 +89,4 @@ shoal_status StoredRecord::header_of(const shoal_record* record, std::uint32_t i
   return SHOAL_STATUS_NOT_FOUND;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "journal/fields.hpp"
 #include "shoal/abi/entity.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Appends the encoded record, including its headers.
 void put_stored_record(std::string& bytes, const shoal_record& record);
@@ -43,4 +43,4 @@ class StoredRecord {
   std::uint32_t next_index_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

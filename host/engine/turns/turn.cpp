@@ -7,7 +7,7 @@
 #include "host/engine/turns/turn_effects.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Turn::Turn(const Options& options) : options_(options), random_state_(options.random_seed) {
   abi_.size = sizeof(shoal_turn);
@@ -145,4 +145,4 @@ void Turn::forward_again(EnvelopeParts ask) { MessageEffects::forward_ask(*this,
 
 void Turn::reply_again(const shoal_reply& reply) { MessageEffects::send_reply(*this, reply); }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -31,7 +31,7 @@
 #include "shoal/base/bytes.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EmitConverter;
 struct EdgeCounters;
@@ -384,4 +384,4 @@ inline void Turn::reset() {
   reset();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

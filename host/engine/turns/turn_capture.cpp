@@ -10,7 +10,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/modules/bounded_writer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -240,4 +240,4 @@ void TurnCapture::add_changes(const EntityChanges& changes) {
   if (changes.erase || changes.stop_reason != 0) add({changes.erase ? "erase" : "stop"});
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/turns/scheduled_turn.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TurnCapture {
  public:
@@ -59,4 +59,4 @@ class TurnCapture {
   bool is_last_ = false;  // the handler is `on_stop`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

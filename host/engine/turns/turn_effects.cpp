@@ -11,7 +11,7 @@
 #include "host/engine/turns/turn_timing.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -332,4 +332,4 @@ const shoal_effects& turn_effects() {
   return effects;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

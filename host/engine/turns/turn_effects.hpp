@@ -9,7 +9,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "shoal/abi/phases.h"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 const shoal_effects& turn_effects();
 
@@ -80,4 +80,4 @@ struct MessageEffects {
   static shoal_status send_reliably(Turn& turn, EnvelopeParts parts);
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

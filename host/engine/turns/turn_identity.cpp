@@ -8,7 +8,7 @@
 #include "host/engine/turns/replayed_letter.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -87,4 +87,4 @@ std::optional<CrashView> running_code(const TurnWatch& watch) {
                    .turn = identify(turn)};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

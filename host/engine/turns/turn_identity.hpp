@@ -8,7 +8,7 @@
 #include "host/engine/turns/crash.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 TurnIdentity identify(const shoal_record& record);
 TurnIdentity identify(const Turn& turn);
@@ -21,4 +21,4 @@ std::string_view module_file_of(const modules::EntityType& type);
 // Describes the entity code that the calling thread is running, without the process, the time and the member.
 std::optional<CrashView> running_code(const TurnWatch& watch);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

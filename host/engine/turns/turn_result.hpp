@@ -6,7 +6,7 @@
 
 #include "host/engine/counters/dead_letter.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The error for a message that is not handled because its shard is closing.
 inline constexpr std::string_view why_closing = "the entity's shard is closing on this host: try again";
@@ -18,4 +18,4 @@ struct TurnResult {
   alignas(4) bool retained = false;  // the message was stashed or queued, and runs later
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

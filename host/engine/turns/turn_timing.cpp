@@ -11,7 +11,7 @@
 #include "host/engine/turns/record_time.hpp"
 #include "host/engine/turns/replayed_letter.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -74,4 +74,4 @@ std::uint64_t origin_hash_of(const Turn& turn) {
   return sender ? XXH3_64bits_withSeed(sender->id.data(), sender->id.size(), sender->type.value) : 0;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

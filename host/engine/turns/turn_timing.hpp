@@ -7,7 +7,7 @@
 
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct TimedNeighbours {
   std::span<const TypeNumber> upstream;
@@ -23,4 +23,4 @@ TurnResult refuse_late(Turn& turn);
 // Implements shoal_effects.origin. Modules store the result, so the hash function must not change.
 std::uint64_t origin_hash_of(const Turn& turn);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

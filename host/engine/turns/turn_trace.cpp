@@ -6,7 +6,7 @@
 
 #include "host/engine/messages/stored_message.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -130,4 +130,4 @@ void TurnTrace::on_committed(SoloLock& lock) {
   if (holds_lock() && !note_.turn) lock.release(std::exchange(lock_token_, 0));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/turns/crash_list.hpp"
 #include "host/engine/turns/solo_lock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // What the next owner of the log needs to know. Each note replaces the previous one.
 struct TraceNote {
@@ -86,4 +86,4 @@ class TurnTrace {
   std::uint32_t grouped_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

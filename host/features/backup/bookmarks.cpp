@@ -18,8 +18,8 @@ constexpr std::chrono::seconds bookmark_timeout{20};
 // The offsets before a bookmark may be those of transaction markers or aborted records.
 constexpr std::int64_t anchor_search_offsets = 64;
 
-// The fingerprint that a shard's log has of a record (lanes::record_crc).
-lanes::RecordMark fingerprint(const kafka::ScannedRecord& record) {
+// The fingerprint that a shard's log has of a record (engine::record_crc).
+engine::RecordMark fingerprint(const kafka::ScannedRecord& record) {
   return {record.offset, record.timestamp_ms, journal::crc32c(record.value, journal::crc32c(record.key))};
 }
 
@@ -100,13 +100,13 @@ Result<std::vector<Bookmark>> Bookmarks::of_logs(std::span<const ShardPositions>
   }
   std::vector<Bookmark> bookmarks;
   for (const ShardPositions& shard : shards) {
-    for (const lanes::SourcePositions::Position& position : shard.positions) {
+    for (const engine::SourcePositions::Position& position : shard.positions) {
       const auto topic = names.find(position.source);
       if (topic == names.end() || position.partition.value < 0 ||
-          position.partition == lanes::placeholder_partition)
+          position.partition == engine::placeholder_partition)
         continue;
-      const lanes::RecordMark anchor =
-          position.last.offset < position.low ? position.last : lanes::RecordMark{};
+      const engine::RecordMark anchor =
+          position.last.offset < position.low ? position.last : engine::RecordMark{};
       bookmarks.push_back({shard.type, topic->second.first, position.partition, shard.shard, position.low,
                            anchor, position.above.size(), topic->second.second});
     }
@@ -149,7 +149,7 @@ Result<bool> Bookmarks::have_other_offsets(std::span<const Bookmark> bookmarks) 
   }
   bool differs = false;
   const auto visit = [&](std::size_t index, const kafka::ScannedRecord& record) {
-    const lanes::RecordMark& anchor = anchored[index]->anchor;
+    const engine::RecordMark& anchor = anchored[index]->anchor;
     differs = differs || (record.offset == anchor.offset && fingerprint(record) != anchor);
     return kafka::ScanStep::stop;
   };

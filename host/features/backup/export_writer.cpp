@@ -57,7 +57,7 @@ Result<void> make_private_directory(const fs::path& path) {
   return sync_path(path.parent_path());
 }
 
-void add_positions(const journal::RecordBody& body, lanes::Positions& positions) {
+void add_positions(const journal::RecordBody& body, engine::Positions& positions) {
   const auto add = [&positions](const auto& sources) {
     for (const auto& source : sources) positions.add_logged(source);
   };
@@ -73,8 +73,8 @@ struct ExportWriter::Log {
 
   ExportedLog file;  // its size and checksum do not include `buffer`
   std::string buffer;
-  const lanes::LogOwnership no_ownership{{}};
-  lanes::Positions positions{no_ownership};
+  const engine::LogOwnership no_ownership{{}};
+  engine::Positions positions{no_ownership};
   Erasures erasures;
   journal::RecordJoiner joiner;
 };

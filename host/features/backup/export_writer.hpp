@@ -22,7 +22,7 @@ namespace shoal::backup {
 struct ShardPositions {
   std::string type;
   ShardId shard;
-  std::vector<lanes::SourcePositions::Position> positions;
+  std::vector<engine::SourcePositions::Position> positions;
 };
 
 class ExportWriter final : public journal::TailSink {

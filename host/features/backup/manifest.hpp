@@ -38,7 +38,7 @@ struct Bookmark {
   Offset next;                   // all lower offsets are finished
   // Identifies the last record before `next` or, if there is none, the first one from `next` on. The offset
   // is -1 if the partition had neither.
-  lanes::RecordMark anchor{};
+  engine::RecordMark anchor{};
   std::uint64_t finished_ahead = 0;  // how many records above `next` are finished too
   std::string offsets_name{};        // see config::Source
 };

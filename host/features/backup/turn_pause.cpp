@@ -23,7 +23,7 @@ struct TurnPause::Gate {
   Clock::time_point opens_at;
 };
 
-TurnPause::TurnPause(lanes::LaneGroup& lanes) : lanes_(lanes), gate_(std::make_shared<Gate>()) {}
+TurnPause::TurnPause(engine::LaneGroup& lanes) : lanes_(lanes), gate_(std::make_shared<Gate>()) {}
 
 void TurnPause::set(std::chrono::milliseconds duration) {
   {
@@ -34,7 +34,7 @@ void TurnPause::set(std::chrono::milliseconds duration) {
   }
   gate_->changed.notify_all();
   if (duration.count() == 0) return;
-  lanes_.on_each_lane([gate = gate_](lanes::Lane& lane) {
+  lanes_.on_each_lane([gate = gate_](engine::Lane& lane) {
     lane.submit_pending();
     gate->pass();
   });

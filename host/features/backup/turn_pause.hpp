@@ -13,7 +13,7 @@ namespace shoal::control {
 class TurnPause {
  public:
   // `lanes` must outlive this object.
-  explicit TurnPause(lanes::LaneGroup& lanes);
+  explicit TurnPause(engine::LaneGroup& lanes);
 
   // Begins a pause, or shortens the current one, so a duration of 0 ends it. A pause is never extended, so
   // that repeated requests cannot starve the lanes. Does not wait until the lanes have stopped.
@@ -22,7 +22,7 @@ class TurnPause {
  private:
   struct Gate;
 
-  lanes::LaneGroup& lanes_;
+  engine::LaneGroup& lanes_;
   const std::shared_ptr<Gate> gate_;  // shared with the lanes' tasks
 };
 

@@ -11,7 +11,7 @@
 
 namespace shoal::control {
 
-static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
+static_assert(management::body_bytes_max == engine::body_bytes_max, "the lanes get what management takes");
 
 EntityCalls::EntityCalls(HostParts& host) : host_(host) {
   add_call_routes(host.routes, std::bind_front(&EntityCalls::ask, this),
@@ -25,7 +25,7 @@ EntityCalls::EntityCalls(HostParts& host) : host_(host) {
   });
 }
 
-Result<lanes::Catalogue::Entry> EntityCalls::find_receiver(const std::string& type) const {
+Result<engine::Catalogue::Entry> EntityCalls::find_receiver(const std::string& type) const {
   if (host_.refuses_messages) return error(ErrorCode::unavailable, "the host is shutting down");
   auto entry = host_.types.known(type);
   if (!entry) {
@@ -53,7 +53,7 @@ Result<EntityCalls::TypedMessage> EntityCalls::make_message(const management::En
                  advice);
   }
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
-  lanes::Message made;
+  engine::Message made;
   made.type = type.number;
   made.shard = entry.placement->place(to_bytes(message.id));
   made.id = message.id;
@@ -74,14 +74,14 @@ void EntityCalls::ask(const management::EntityMessage& message,
                                               "durability of type {} is none: use \"processed\"",
                                               message.type)});
   }
-  lanes::Message& asked = made.value().message;
+  engine::Message& asked = made.value().message;
   if (!message.receipt.empty()) {
-    asked.receipt = message.receipt == "accepted" ? lanes::Receipt::accepted : lanes::Receipt::processed;
+    asked.receipt = message.receipt == "accepted" ? engine::Receipt::accepted : engine::Receipt::processed;
   }
   asked.deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(message.timeout_ms);
-  asked.on_reply = [done = std::move(done)](Result<lanes::Reply> reply) {
+  asked.on_reply = [done = std::move(done)](Result<engine::Reply> reply) {
     if (!reply) return done(reply.error());
-    lanes::Reply& turn = reply.value();
+    engine::Reply& turn = reply.value();
     if (turn.status == SHOAL_STATUS_OK)
       return done(management::Reply{turn.status, turn.codec, std::move(turn.body), ""});
     done(management::Reply{turn.status, turn.codec, "", std::move(turn.body)});

@@ -17,14 +17,14 @@ class EntityCalls {
   explicit EntityCalls(HostParts& host);
 
   // Unlike ShardDirectory::find_open, this also finds a type that only other members run.
-  Result<lanes::Catalogue::Entry> find_receiver(const std::string& type) const;
+  Result<engine::Catalogue::Entry> find_receiver(const std::string& type) const;
   // See DescribeType.
   Result<management::TypeDescription> describe_type(const std::string& type) const;
 
  private:
   struct TypedMessage {
-    lanes::Catalogue::Entry type;
-    lanes::Message message;
+    engine::Catalogue::Entry type;
+    engine::Message message;
   };
 
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;

@@ -55,20 +55,20 @@ management::TypeDescription description_of(const modules::Rollout& rollout) {
   return type;
 }
 
-Result<lanes::Catalogue::Entry> entry_of(const config::Config& config, const sharding::HomeTable& table,
-                                         const sharding::TypeSpec& spec,
-                                         const Result<management::TypeDescription>& type) {
+Result<engine::Catalogue::Entry> entry_of(const config::Config& config, const sharding::HomeTable& table,
+                                          const sharding::TypeSpec& spec,
+                                          const Result<management::TypeDescription>& type) {
   if (!type) return type.error();
   const modules::NamedType names{spec.name, log_name_of(config, spec.name)};
   const sharding::HomeTable::Type* listed = table.find(host_sharding::to_sharding(names.number));
   if (listed == nullptr || listed->spec.name != spec.name)
     return error(ErrorCode::bad_config, "set types.{}.renamed_from as on that member", spec.name);
-  SHOAL_TRY(placement, lanes::Placement::of(spec.shards, spec.partitioner));
+  SHOAL_TRY(placement, engine::Placement::of(spec.shards, spec.partitioner));
   std::vector<modules::MessageType> messages;
   for (const management::MessageInfo& one : type.value().messages)
     messages.push_back({one.name, one.codec, one.flags});
-  return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(names, messages),
-                                 std::move(placement), spec.has_log()};
+  return engine::Catalogue::Entry{std::make_shared<const modules::KnownType>(names, messages),
+                                  std::move(placement), spec.has_log()};
 }
 
 }  // namespace
@@ -153,7 +153,8 @@ void ForeignTypes::poll(Clock::time_point now) {
 void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
                          Result<management::TypeDescription> description) {
   const sharding::TypeSpec& spec = subject.spec;
-  Result<lanes::Catalogue::Entry> entry = entry_of(*config_.get(), *shards_.view()->table, spec, description);
+  Result<engine::Catalogue::Entry> entry =
+      entry_of(*config_.get(), *shards_.view()->table, spec, description);
   if (entry) {
     // The lanes keep using the placement of a type that was open here, unless it was reopened with another.
     const auto open = types_.find(spec.name);

@@ -22,8 +22,8 @@ class ForeignTypes {
  public:
   using Clock = std::chrono::steady_clock;
 
-  ForeignTypes(const config::CurrentConfig& config, ShardDirectory& shards, lanes::LaneGroup& lanes,
-               lanes::TypeDirectory& types)
+  ForeignTypes(const config::CurrentConfig& config, ShardDirectory& shards, engine::LaneGroup& lanes,
+               engine::TypeDirectory& types)
       : config_(config), shards_(shards), lanes_(lanes), types_(types) {}
 
   // Starts answering the other members' requests for message lists.
@@ -64,8 +64,8 @@ class ForeignTypes {
 
   const config::CurrentConfig& config_;
   ShardDirectory& shards_;
-  lanes::LaneGroup& lanes_;
-  lanes::TypeDirectory& types_;
+  engine::LaneGroup& lanes_;
+  engine::TypeDirectory& types_;
   mutable std::mutex mutex_;
   std::map<std::string, Question> questions_;  // keyed by type
 };

@@ -17,7 +17,7 @@ namespace shoal::control {
 
 namespace {
 
-static_assert(lanes::CrashList::crashes_max * lanes::crash_bytes_max <= management::member_field_bytes_max);
+static_assert(engine::CrashList::crashes_max * engine::crash_bytes_max <= management::member_field_bytes_max);
 
 constexpr std::chrono::milliseconds crashes_call_timeout{2'000};
 constexpr std::chrono::milliseconds crashes_retry{200};
@@ -31,27 +31,28 @@ bool write_crashes(const std::filesystem::path& file, std::ios::openmode mode, c
   return out.good();
 }
 
-std::string_view manner_of(const lanes::Crash& crash) {
-  if (crash.kind == lanes::CrashKind::hang) return " by exceeding node.turn_timeout";
-  return crash.kind == lanes::CrashKind::exit ? " by calling exit" : "";
+std::string_view manner_of(const engine::Crash& crash) {
+  if (crash.kind == engine::CrashKind::hang) return " by exceeding node.turn_timeout";
+  return crash.kind == engine::CrashKind::exit ? " by calling exit" : "";
 }
 
-std::string culprit_of(const lanes::Crash& crash) {
+std::string culprit_of(const engine::Crash& crash) {
   return crash.precedes_entity() ? "record conversion" : "entity " + management::percent_encode(crash.entity);
 }
 
-std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashList& crashes) {
-  if (crash.verdict == lanes::CrashVerdict::rolled_back) return "the module has been rolled back or replaced";
+std::string_view consequence_of(const engine::Crash& crash, const engine::CrashList& crashes) {
+  if (crash.verdict == engine::CrashVerdict::rolled_back)
+    return "the module has been rolled back or replaced";
   if (crashes.parks_entity(crash)) return "the entity is parked";
-  if (crash.turn.cause == lanes::CrashCause::record)
+  if (crash.turn.cause == engine::CrashCause::record)
     return "the record becomes a dead letter, unless its source has crashing_records = \"retry\"";
   return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";
 }
 
 // Whether the type is suspended on this host alone, and other hosts have all of its shards.
-bool has_moved_away(const HostParts& host, const lanes::OpenType& type) {
+bool has_moved_away(const HostParts& host, const engine::OpenType& type) {
   const auto view = host.shards.view();
-  if (view == nullptr || type.is_local || host.lanes.suspension_of(type) != lanes::Suspension::on_member)
+  if (view == nullptr || type.is_local || host.lanes.suspension_of(type) != engine::Suspension::on_member)
     return false;
   const sharding::HomeTable::Type* known = view->table->find(sharding::TypeNumber{type.number.value});
   return known != nullptr && std::ranges::all_of(known->homes, [&](const sharding::Home& home) {
@@ -62,24 +63,24 @@ bool has_moved_away(const HostParts& host, const lanes::OpenType& type) {
 management::Check check_suspensions(const HostParts& host) {
   management::Check check{"types"};
   for (const auto& type : host.types.all()) {
-    if (host.lanes.suspension_of(*type) == lanes::Suspension::none || has_moved_away(host, *type)) continue;
+    if (host.lanes.suspension_of(*type) == engine::Suspension::none || has_moved_away(host, *type)) continue;
     check.add(management::Severity::unhealthy,
-              {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
+              {.code = "type_suspended", .cause = engine::why_suspended(type->name), .type = type->name});
   }
   return check;
 }
 
 }  // namespace
 
-void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
+void add_crash_warnings(const engine::CrashList& crashes, const engine::TypeDirectory& types,
                         std::int64_t unix_ms, std::vector<management::HealthIssue>& issues) {
   for (const auto& type : types.all()) {
-    std::vector<const lanes::Crash*> recent;
-    for (const lanes::Crash& crash : crashes.all()) {
+    std::vector<const engine::Crash*> recent;
+    for (const engine::Crash& crash : crashes.all()) {
       if (crash.type == type->number && unix_ms - crash.unix_ms < crash_warning_ms) recent.push_back(&crash);
     }
     if (recent.empty()) continue;
-    const lanes::Crash& last = *recent.back();
+    const engine::Crash& last = *recent.back();
     issues.push_back(
         {.code = "recent_crashes",
          .message = fmt::format("type {} has crashed a host {} in the last hour", type->name,
@@ -90,8 +91,9 @@ void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirect
          .since = management::utc_text(recent.front()->unix_ms),
          .type = type->name});
   }
-  const auto last = std::find_if(crashes.all().rbegin(), crashes.all().rend(),
-                                 [](const lanes::Crash& crash) { return crash.type == lanes::TypeNumber{}; });
+  const auto last =
+      std::find_if(crashes.all().rbegin(), crashes.all().rend(),
+                   [](const engine::Crash& crash) { return crash.type == engine::TypeNumber{}; });
   if (last == crashes.all().rend() || unix_ms - last->unix_ms >= crash_warning_ms) return;
   issues.push_back({.code = "recent_crashes",
                     .message = "a module has crashed a host outside of any turn in the last hour",
@@ -102,13 +104,13 @@ void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirect
 
 CrashMonitor::CrashMonitor(Options options)
     : options_(std::move(options)),
-      board_(options_.member, [this](const lanes::CrashList& crashes) { save(crashes); }) {
+      board_(options_.member, [this](const engine::CrashList& crashes) { save(crashes); }) {
   std::ostringstream bytes;
   bytes << std::ifstream(options_.file, std::ios::binary).rdbuf();
   saved_.merge_encoded(bytes.str());
   board_.merge_encoded(bytes.str());
-  for (const lanes::Crash& crash : saved_.all()) {
-    if (crash.verdict != lanes::CrashVerdict::pending) logged_.merge(crash);
+  for (const engine::Crash& crash : saved_.all()) {
+    if (crash.verdict != engine::CrashVerdict::pending) logged_.merge(crash);
   }
   // This also drops a truncated last entry, which would hide the entries that are appended after it.
   const std::string compacted = saved_.encode();
@@ -131,14 +133,14 @@ void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
   using Rollback = deployment::Deployer::Rollback;
   if (board_.version() == 0 && others_ == nullptr) return;
   auto crashes = board_.list();
-  for (const lanes::Crash& crash : crashes->all()) {
-    if (crash.verdict != lanes::CrashVerdict::pending) continue;
+  for (const engine::Crash& crash : crashes->all()) {
+    if (crash.verdict != engine::CrashVerdict::pending) continue;
     const Rollback rollback =
         loading.roll_back_after(deployment::crash_in(crash.file, crash.unix_ms), crash.member);
     if (rollback == Rollback::pending) continue;
-    lanes::Crash decided = crash;
+    engine::Crash decided = crash;
     decided.verdict =
-        rollback == Rollback::done ? lanes::CrashVerdict::rolled_back : lanes::CrashVerdict::counted;
+        rollback == Rollback::done ? engine::CrashVerdict::rolled_back : engine::CrashVerdict::counted;
     board_.merge(decided);
   }
   crashes = board_.list();
@@ -147,27 +149,27 @@ void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
 }
 
 // The file is only appended to, because the signal handler keeps it open.
-void CrashMonitor::save(const lanes::CrashList& crashes) {
+void CrashMonitor::save(const engine::CrashList& crashes) {
   std::string changes;
-  for (const lanes::Crash& crash : crashes.all()) {
-    if (saved_.merge(crash)) changes += lanes::encode_crash(crash);
+  for (const engine::Crash& crash : crashes.all()) {
+    if (saved_.merge(crash)) changes += engine::encode_crash(crash);
   }
   if (!changes.empty()) write_crashes(options_.file, std::ios::app, changes);
 }
 
 // A crash is logged once its verdict and the name of its type are known.
-void CrashMonitor::log_new(const lanes::CrashList& crashes) {
+void CrashMonitor::log_new(const engine::CrashList& crashes) {
   for (const auto& type : options_.types->all()) {
     bool is_suspended = false;
-    for (const lanes::Crash& crash : crashes.all()) {
-      if (crash.type != type->number || crash.verdict == lanes::CrashVerdict::pending ||
+    for (const engine::Crash& crash : crashes.all()) {
+      if (crash.type != type->number || crash.verdict == engine::CrashVerdict::pending ||
           logged_.has(crash.process) || !logged_.merge(crash))
         continue;
       spdlog::warn("type {} {} has crashed host {}{}: {}", type->name, culprit_of(crash), crash.member,
                    manner_of(crash), consequence_of(crash, crashes));
       is_suspended = crashes.suspends(crash.type, crash.file, options_.member);
     }
-    if (is_suspended) spdlog::error("{}", lanes::why_suspended(type->name));
+    if (is_suspended) spdlog::error("{}", engine::why_suspended(type->name));
   }
 }
 

@@ -33,14 +33,14 @@ class CrashMonitor {
   struct Options {
     std::filesystem::path file;
     std::string member;  // this host's name
-    const lanes::TypeDirectory* types = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     std::function<void()> wake;  // schedules a call of `poll` [any-thread]
   };
 
-  // Reads and compacts the file, so it must precede `lanes::report_crashes`.
+  // Reads and compacts the file, so it must precede `engine::report_crashes`.
   explicit CrashMonitor(Options options);
 
-  lanes::CrashBoard& board() { return board_; }
+  engine::CrashBoard& board() { return board_; }
   void attach(OtherMembers& others);
   void poll(ModuleLoading& loading, Clock::time_point now);
   // Whether, at the last `poll`, an exchange with each reachable member had either succeeded or failed.
@@ -53,22 +53,22 @@ class CrashMonitor {
     Clock::time_point retry_due{};
   };
 
-  void save(const lanes::CrashList& crashes);
-  void log_new(const lanes::CrashList& crashes);
+  void save(const engine::CrashList& crashes);
+  void log_new(const engine::CrashList& crashes);
   void exchange(const management::MemberName& name, std::shared_ptr<Member> member);
   void replicate(Clock::time_point now);
 
   const Options options_;
-  lanes::CrashBoard board_;
-  lanes::CrashList saved_;  // the file's content; guarded by the board's lock
-  lanes::CrashList logged_;
+  engine::CrashBoard board_;
+  engine::CrashList saved_;  // the file's content; guarded by the board's lock
+  engine::CrashList logged_;
   OtherMembers* others_ = nullptr;
   std::map<cluster::Uid, std::shared_ptr<Member>> members_;
   bool has_tried_all_ = false;
 };
 
 // All members have the same list, and so report the same message, which `shoal why` shows once.
-void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
+void add_crash_warnings(const engine::CrashList& crashes, const engine::TypeDirectory& types,
                         std::int64_t unix_ms, std::vector<management::HealthIssue>& issues);
 
 struct HostParts;

@@ -17,11 +17,11 @@ CrashNotifier::CrashNotifier(OtherMembers& others) {
   const int made = ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets_.data());
   SHOAL_ASSERT(made == 0);
   thread_ = std::thread([this, &others] { run(others); });
-  lanes::send_crash_notice_to(sockets_[0]);
+  engine::send_crash_notice_to(sockets_[0]);
 }
 
 CrashNotifier::~CrashNotifier() {
-  lanes::send_crash_notice_to(-1);
+  engine::send_crash_notice_to(-1);
   ::shutdown(sockets_[0], SHUT_WR);
   thread_.join();
   for (const int end : sockets_) ::close(end);
@@ -29,7 +29,7 @@ CrashNotifier::~CrashNotifier() {
 
 void CrashNotifier::run(OtherMembers& others) const {
   ::pthread_setname_np(::pthread_self(), "crash-notice");
-  std::string notice(lanes::crash_bytes_max, '\0');
+  std::string notice(engine::crash_bytes_max, '\0');
   ssize_t size = 0;
   do {
     size = ::read(sockets_[1], notice.data(), notice.size());
@@ -42,7 +42,7 @@ void CrashNotifier::run(OtherMembers& others) const {
     if (member.uid == view->self) continue;
     const auto ended = std::make_shared<std::promise<void>>();
     calls.push_back(ended->get_future());
-    crashes_call.call(others.calls(), name_in(*view, member.uid), {}, notice, lanes::crash_notice_timeout,
+    crashes_call.call(others.calls(), name_in(*view, member.uid), {}, notice, engine::crash_notice_timeout,
                       [ended](const Result<std::string>&) { ended->set_value(); });
   }
   for (const std::future<void>& call : calls) call.wait();

@@ -13,7 +13,7 @@
 namespace shoal::control {
 namespace {
 
-namespace letter_header = lanes::letter_header;
+namespace letter_header = engine::letter_header;
 
 Error unreadable_topic(const std::string& topic, const Error& cause) {
   return error(
@@ -58,17 +58,17 @@ Result<void> LetterAccess::read(LetterRanges& ranges, const LetterVisitor& visit
 }
 
 bool LetterAccess::retains(const std::string& type) const {
-  const lanes::TypeNumber number = journal::type_number(log_name_of(*config_, type));
-  const lanes::DeadLetterRoutes& routes = outputs_->routes;
+  const engine::TypeNumber number = journal::type_number(log_name_of(*config_, type));
+  const engine::DeadLetterRoutes& routes = outputs_->routes;
   const auto lacks_topic = [&](const auto& sender) { return !routes.find(number, sender.first); };
   return !routes.find(number, number) || std::ranges::any_of(routes.of_sources, lacks_topic);
 }
 
-lanes::Letter LetterAccess::parse(kafka::RecordCopy record, const LetterPlace& place) const {
+engine::Letter LetterAccess::parse(kafka::RecordCopy record, const LetterPlace& place) const {
   const bool is_unsigned = !secrets_.empty() && !place.store.starts_with(log_store_prefix) &&
-                           !lanes::is_signed_letter(record, secrets_);
+                           !engine::is_signed_letter(record, secrets_);
   const std::int64_t timestamp_ms = record.timestamp_ms;
-  lanes::Letter letter = lanes::read_letter(std::move(record)).value_or(lanes::Letter{});
+  engine::Letter letter = engine::read_letter(std::move(record)).value_or(engine::Letter{});
   letter.record.timestamp_ms = timestamp_ms;
   letter.is_unsigned = is_unsigned;
   if (std::ranges::count(config_->types, letter.type, &config::EntityType::name) > 0) return letter;
@@ -78,28 +78,28 @@ lanes::Letter LetterAccess::parse(kafka::RecordCopy record, const LetterPlace& p
   return letter;
 }
 
-bool LetterAccess::needs_consent(const lanes::Letter& letter, const LetterPlace& place) const {
+bool LetterAccess::needs_consent(const engine::Letter& letter, const LetterPlace& place) const {
   if (!letter.is_unsigned) return false;
   const config::Source* source = source_of_letter(*config_, letter);
-  if (source == nullptr || letter.kind != lanes::LetterKind::record) return true;
+  if (source == nullptr || letter.kind != engine::LetterKind::record) return true;
   const std::string topic(letter.header(letter_header::source_topic).value_or(""));
   // A source that chooses among messages does so again (see letter_preparation.hpp).
   return sources::dead_letter_topic(*source, topic) != place.store ||
          (source->messages.empty() && letter.message != source->message);
 }
 
-Result<std::vector<lanes::LetterResult>> LetterAccess::deliver(
-    lanes::LetterAction action, const std::shared_ptr<const std::vector<lanes::Letter>>& letters) const {
-  const auto put = [group = parts_.lanes](const lanes::Placement& placement, lanes::Message& message) {
+Result<std::vector<engine::LetterResult>> LetterAccess::deliver(
+    engine::LetterAction action, const std::shared_ptr<const std::vector<engine::Letter>>& letters) const {
+  const auto put = [group = parts_.lanes](const engine::Placement& placement, engine::Message& message) {
     return group->put(placement, message);
   };
   const auto deadline = std::chrono::steady_clock::now() + letter_shard_timeout;
-  return parts_.await<std::vector<lanes::LetterResult>>([&](auto done) {
-    lanes::deliver_letters({action, letters, deadline, parts_.find_type, put, std::move(done)});
+  return parts_.await<std::vector<engine::LetterResult>>([&](auto done) {
+    engine::deliver_letters({action, letters, deadline, parts_.find_type, put, std::move(done)});
   });
 }
 
-Error LetterAccess::unanswered(const lanes::Letter& letter) const {
+Error LetterAccess::unanswered(const engine::Letter& letter) const {
   if (const auto type = parts_.find_type(letter.type); !type)
     return error(ErrorCode::unavailable, type.error().message);
   const std::string issuer = issuing_type(letter);
@@ -110,8 +110,8 @@ Error LetterAccess::unanswered(const lanes::Letter& letter) const {
 }
 
 // Several sources may read a topic, with different groups and messages.
-const config::Source* source_of_letter(const config::Config& config, const lanes::Letter& letter) {
-  if (letter.kind != lanes::LetterKind::record && letter.kind != lanes::LetterKind::reply) return nullptr;
+const config::Source* source_of_letter(const config::Config& config, const engine::Letter& letter) {
+  if (letter.kind != engine::LetterKind::record && letter.kind != engine::LetterKind::reply) return nullptr;
   if (!letter.number(letter_header::source_offset)) return nullptr;
   const std::string topic(letter.header(letter_header::source_topic).value_or(""));
   const auto matches = [&topic](const std::string& named) {

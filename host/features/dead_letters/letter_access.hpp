@@ -32,13 +32,13 @@ class LetterAccess {
 
   // A record that is not one of Shoal's dead letters yields a letter without a type. A renamed type gets its
   // current name.
-  lanes::Letter parse(kafka::RecordCopy record, const LetterPlace& place) const;
+  engine::Letter parse(kafka::RecordCopy record, const LetterPlace& place) const;
   // Whether the letter is unsigned, and would do more than a producer to its source's topic can.
-  bool needs_consent(const lanes::Letter& letter, const LetterPlace& place) const;
-  Result<std::vector<lanes::LetterResult>> deliver(
-      lanes::LetterAction action, const std::shared_ptr<const std::vector<lanes::Letter>>& letters) const;
+  bool needs_consent(const engine::Letter& letter, const LetterPlace& place) const;
+  Result<std::vector<engine::LetterResult>> deliver(
+      engine::LetterAction action, const std::shared_ptr<const std::vector<engine::Letter>>& letters) const;
   // The error for a letter whose outcome is `retry`.
-  Error unanswered(const lanes::Letter& letter) const;
+  Error unanswered(const engine::Letter& letter) const;
 
   const config::Config& config() const { return *config_; }
   LetterTopics& topics() { return topics_; }
@@ -52,7 +52,7 @@ class LetterAccess {
 };
 
 // Returns null if the letter has no Kafka record, or if no source reads that record's topic any longer.
-const config::Source* source_of_letter(const config::Config& config, const lanes::Letter& letter);
+const config::Source* source_of_letter(const config::Config& config, const engine::Letter& letter);
 
 // The size of a record's key, value and headers, including the headers' overhead in memory.
 std::size_t letter_bytes(const kafka::RecordCopy& record);

@@ -10,17 +10,17 @@
 
 namespace shoal::control {
 
-bool names_original(const config::Config& config, const lanes::Letter& letter) {
-  return letter.is_truncated && letter.kind == lanes::LetterKind::record &&
+bool names_original(const config::Config& config, const engine::Letter& letter) {
+  return letter.is_truncated && letter.kind == engine::LetterKind::record &&
          source_of_letter(config, letter) != nullptr;
 }
 
-Result<void> find_originals(LetterAccess& access, std::span<lanes::Letter> letters,
-                            const std::function<void(lanes::Letter&, const shoal_record&)>& visit) {
-  namespace header = lanes::letter_header;
+Result<void> find_originals(LetterAccess& access, std::span<engine::Letter> letters,
+                            const std::function<void(engine::Letter&, const shoal_record&)>& visit) {
+  namespace header = engine::letter_header;
   std::vector<kafka::ScanStart> starts;
-  std::vector<lanes::Letter*> wanted;
-  for (lanes::Letter& letter : letters) {
+  std::vector<engine::Letter*> wanted;
+  for (engine::Letter& letter : letters) {
     if (!names_original(access.config(), letter)) continue;
     const std::string topic(letter.header(header::source_topic).value_or(""));
     const std::int64_t partition = letter.number(header::source_partition).value_or(-1);
@@ -32,7 +32,7 @@ Result<void> find_originals(LetterAccess& access, std::span<lanes::Letter> lette
   }
   // The timestamp tells a recreated topic from the original.
   return access.topics().scan(starts, [&](std::size_t index, const kafka::ScannedRecord& record) {
-    lanes::Letter& letter = *wanted[index];
+    engine::Letter& letter = *wanted[index];
     if (record.offset == starts[index].offset &&
         record.timestamp_ms == letter.number(header::source_timestamp))
       visit(letter, record.whole);
@@ -40,13 +40,13 @@ Result<void> find_originals(LetterAccess& access, std::span<lanes::Letter> lette
   });
 }
 
-void restore_letter(lanes::Letter& letter, const shoal_record& original) {
-  namespace header = lanes::letter_header;
+void restore_letter(engine::Letter& letter, const shoal_record& original) {
+  namespace header = engine::letter_header;
   std::vector<shoal_header> headers;
   shoal_header next{};
   for (std::uint32_t i = 0; original.header(&original, i, &next) == SHOAL_STATUS_OK; ++i) {
     const std::string_view name = to_view(next.name);
-    if (name != header::reason && name != lanes::emit_id_header && name != lanes::cut_header)
+    if (name != header::reason && name != engine::emit_id_header && name != engine::cut_header)
       headers.push_back(next);
   }
   kafka::RecordCopy whole = kafka::copy_of(original.key, original.value, headers, letter.record.timestamp_ms);

@@ -11,13 +11,13 @@
 namespace shoal::control {
 
 // Whether the letter is truncated, and names a record of a topic that a source reads.
-bool names_original(const config::Config& config, const lanes::Letter& letter);
+bool names_original(const config::Config& config, const engine::Letter& letter);
 
 // Calls `visit(letter, original)` for each such letter whose original Kafka still has.
-Result<void> find_originals(LetterAccess& access, std::span<lanes::Letter> letters,
-                            const std::function<void(lanes::Letter&, const shoal_record&)>& visit);
+Result<void> find_originals(LetterAccess& access, std::span<engine::Letter> letters,
+                            const std::function<void(engine::Letter&, const shoal_record&)>& visit);
 
 // Gives the letter the key, the value and the headers of its original.
-void restore_letter(lanes::Letter& letter, const shoal_record& original);
+void restore_letter(engine::Letter& letter, const shoal_record& original);
 
 }  // namespace shoal::control

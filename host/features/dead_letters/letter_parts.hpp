@@ -37,11 +37,11 @@ struct LetterParts {
 
   const config::CurrentConfig* config = nullptr;
   const sources::CurrentOutputs* outputs = nullptr;
-  lanes::LaneGroup* lanes = nullptr;
-  const lanes::TypeDirectory* types = nullptr;
+  engine::LaneGroup* lanes = nullptr;
+  const engine::TypeDirectory* types = nullptr;
   management::ShardsApi* shards = nullptr;
   // See LetterDelivery::find_type.
-  std::function<Result<lanes::Catalogue::Entry>(const std::string& type)> find_type;
+  std::function<Result<engine::Catalogue::Entry>(const std::string& type)> find_type;
   // Whether the host knows its application's types and topics yet.
   std::function<bool()> has_started;
   std::shared_ptr<std::atomic<bool>> is_stopping = std::make_shared<std::atomic<bool>>(false);

@@ -11,35 +11,35 @@
 namespace shoal::control {
 namespace {
 
-namespace letter_header = lanes::letter_header;
+namespace letter_header = engine::letter_header;
 
-bool lacks_derived_id(const config::Source& source, const lanes::Letter& letter) {
-  return letter.kind == lanes::LetterKind::record &&
+bool lacks_derived_id(const config::Source& source, const engine::Letter& letter) {
+  return letter.kind == engine::LetterKind::record &&
          (source.has_id_in_message() || source.key_format != "string") &&
          letter.header(letter_header::entity_id).value_or("").empty();
 }
 
 // Returns the unaddressed letters' outcomes at the shards of their keys, which may have issued or settled
 // them.
-Result<std::map<lanes::LetterId, lanes::LetterOutcome>> check_unaddressed(
-    const LetterAccess& access, const std::vector<lanes::Letter>& letters) {
-  const auto asked = std::make_shared<std::vector<lanes::Letter>>();
+Result<std::map<engine::LetterId, engine::LetterOutcome>> check_unaddressed(
+    const LetterAccess& access, const std::vector<engine::Letter>& letters) {
+  const auto asked = std::make_shared<std::vector<engine::Letter>>();
   std::ranges::copy_if(letters, std::back_inserter(*asked),
-                       [&](const lanes::Letter& letter) { return is_unaddressed(access.config(), letter); });
-  SHOAL_TRY(results, access.deliver(lanes::LetterAction::check, asked));
-  std::map<lanes::LetterId, lanes::LetterOutcome> outcomes;
+                       [&](const engine::Letter& letter) { return is_unaddressed(access.config(), letter); });
+  SHOAL_TRY(results, access.deliver(engine::LetterAction::check, asked));
+  std::map<engine::LetterId, engine::LetterOutcome> outcomes;
   for (std::size_t i = 0; i < results.size(); ++i) {
-    if (results[i].outcome == lanes::LetterOutcome::retry) return access.unanswered((*asked)[i]);
+    if (results[i].outcome == engine::LetterOutcome::retry) return access.unanswered((*asked)[i]);
     outcomes.emplace((*asked)[i].id, results[i].outcome);
   }
   return outcomes;
 }
 
 Result<void> prepare_letter(const LetterParts& parts, const config::Source& source,
-                            sources::BlockingPreparer& preparer, lanes::Letter& letter) {
-  lanes::Letter copy = letter;
+                            sources::BlockingPreparer& preparer, engine::Letter& letter) {
+  engine::Letter copy = letter;
   copy.entity = "_";  // a ReplayedLetter needs a valid id
-  const lanes::ReplayedLetter original(std::move(copy), {});
+  const engine::ReplayedLetter original(std::move(copy), {});
   shoal_record record = *original.record();
   record.entity_id = null_bytes;
   const auto reason = preparer.prepare(record, [&parts] { return parts.is_stopping->load(); });
@@ -52,16 +52,16 @@ Result<void> prepare_letter(const LetterParts& parts, const config::Source& sour
   if (message != nullptr) letter.set_header(letter_header::message, message->name);
   letter.set_header(letter_header::format, source.format);
   // An unsigned letter must not choose another message or entity than its record does.
-  const bool is_confirmed = reason.value() == lanes::DeadLetterReason::none && message != nullptr &&
+  const bool is_confirmed = reason.value() == engine::DeadLetterReason::none && message != nullptr &&
                             (is_null(record.entity_id) || lacks_derived_id(source, letter) ||
                              to_view(record.entity_id) == letter.entity);
-  if (reason.value() == lanes::DeadLetterReason::crashed || (letter.is_unsigned && !is_confirmed)) {
+  if (reason.value() == engine::DeadLetterReason::crashed || (letter.is_unsigned && !is_confirmed)) {
     letter.entity.clear();
   } else if (lacks_derived_id(source, letter)) {
     letter.entity = to_view(record.entity_id);
     letter.set_header(letter_header::entity_id, letter.entity);
     // The receiver's log has not issued the letter, and would take a logged id for obsolete.
-    const lanes::LetterId id = lanes::derive_letter_id(text_of(letter.id) + "/addressed");
+    const engine::LetterId id = engine::derive_letter_id(text_of(letter.id) + "/addressed");
     letter.set_header(letter_header::id, text_of(id));
   }
   return success();
@@ -69,17 +69,17 @@ Result<void> prepare_letter(const LetterParts& parts, const config::Source& sour
 
 }  // namespace
 
-bool is_unaddressed(const config::Config& config, const lanes::Letter& letter) {
+bool is_unaddressed(const config::Config& config, const engine::Letter& letter) {
   const config::Source* source = source_of_letter(config, letter);
   return source != nullptr && lacks_derived_id(*source, letter);
 }
 
 Result<void> prepare_letters(const LetterParts& parts, const LetterAccess& access,
-                             std::vector<lanes::Letter>& letters) {
-  using enum lanes::LetterOutcome;
+                             std::vector<engine::Letter>& letters) {
+  using enum engine::LetterOutcome;
   SHOAL_TRY(outcomes, check_unaddressed(access, letters));
   std::map<const config::Source*, sources::BlockingPreparer> preparers;
-  for (lanes::Letter& letter : letters) {
+  for (engine::Letter& letter : letters) {
     const config::Source* source = source_of_letter(access.config(), letter);
     if (source == nullptr || letter.is_truncated) continue;
     if (!sources::preparation_of(*source).is_needed() && !letter.header(letter_header::format)) continue;

@@ -10,11 +10,11 @@ namespace shoal::control {
 
 // Whether the letter's source derives entity ids, and has not derived this letter's. Only a replay can find
 // its receiver, so no shard can tell a scan that it is settled.
-bool is_unaddressed(const config::Config& config, const lanes::Letter& letter);
+bool is_unaddressed(const config::Config& config, const engine::Letter& letter);
 
 // Sets each letter's entity, message and format. A letter whose receiver stays unknown gets an empty entity.
 // Blocks, and fails if a format keeps waiting.
 Result<void> prepare_letters(const LetterParts& parts, const LetterAccess& access,
-                             std::vector<lanes::Letter>& letters);
+                             std::vector<engine::Letter>& letters);
 
 }  // namespace shoal::control

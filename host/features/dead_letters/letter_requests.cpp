@@ -35,13 +35,13 @@ void LetterRequests::scan_bodies(management::LetterBodyScan scan, Callback<manag
 
 void LetterRequests::replay(management::LetterBatch batch, Callback<management::SettledBatch> done) {
   run(std::move(done), [this, batch = std::move(batch)] {
-    return settle_letters(parts_, lanes::LetterAction::replay, batch);
+    return settle_letters(parts_, engine::LetterAction::replay, batch);
   });
 }
 
 void LetterRequests::discard(management::LetterBatch batch, Callback<management::SettledBatch> done) {
   run(std::move(done), [this, batch = std::move(batch)] {
-    return settle_letters(parts_, lanes::LetterAction::discard, batch);
+    return settle_letters(parts_, engine::LetterAction::discard, batch);
   });
 }
 

@@ -17,7 +17,7 @@
 namespace shoal::control {
 namespace {
 
-using lanes::LetterOutcome;
+using engine::LetterOutcome;
 
 constexpr std::size_t ranges_per_cursor = 64;  // so that a cursor fits into a request's header
 constexpr std::array<std::string_view, 6> letter_kind_names{"record", "tell", "reply",
@@ -25,33 +25,33 @@ constexpr std::array<std::string_view, 6> letter_kind_names{"record", "tell", "r
 
 // Gets a pending letter that matches the filters. It returns false to leave the letter to the next page.
 using TakeLetter =
-    std::function<bool(const lanes::Letter&, management::PendingLetter, management::LetterCause)>;
+    std::function<bool(const engine::Letter&, management::PendingLetter, management::LetterCause)>;
 
 // A check sends only a letter's id, so its outcome says nothing about the letter's content.
-std::string_view obstacle_of(const lanes::Letter& letter, LetterOutcome outcome,
-                             const Result<lanes::Catalogue::Entry>& type) {
+std::string_view obstacle_of(const engine::Letter& letter, LetterOutcome outcome,
+                             const Result<engine::Catalogue::Entry>& type) {
   if (letter.type.empty()) return "foreign";
   if (letter.is_truncated) return "truncated";
   if (outcome == LetterOutcome::obsolete) return "obsolete";
   if (outcome == LetterOutcome::unknown_type) return "unknown_type";
   if (outcome == LetterOutcome::no_receiver) return "no_receiver";
   switch (letter.kind) {
-    case lanes::LetterKind::record:
-    case lanes::LetterKind::tell:
+    case engine::LetterKind::record:
+    case engine::LetterKind::tell:
       return type && type.value().type->find_message(letter.message) == nullptr ? "unknown_message" : "";
-    case lanes::LetterKind::reply:
-    case lanes::LetterKind::emit:
+    case engine::LetterKind::reply:
+    case engine::LetterKind::emit:
       return "";
     default:
       return "no_receiver";
   }
 }
 
-management::LetterFailure failure_of_letter(const lanes::Letter& letter, std::string_view obstacle) {
+management::LetterFailure failure_of_letter(const engine::Letter& letter, std::string_view obstacle) {
   return {letter.type, letter.entity, letter.message, letter.reason, letter.error, obstacle};
 }
 
-management::PendingLetter pending_letter(const lanes::Letter& letter, const LetterPlace& place) {
+management::PendingLetter pending_letter(const engine::Letter& letter, const LetterPlace& place) {
   // The orders from before and after a type became durable cannot be compared.
   const std::string receiver = fmt::format("{}/{}/{}", letter.id.is_logged(), letter.type, letter.entity);
   return {.identity = letter.type.empty() ? place.text() : text_of(letter.id),
@@ -77,9 +77,9 @@ std::vector<std::string> cursors_of(const std::vector<LetterRanges>& stores) {
 
 // A shard without a log may settle a letter after its replay has timed out, and forgets that when it closes.
 // Such a letter counts as pending until the settled topic has it.
-void mark_late_letters(LetterAccess& access, const std::vector<lanes::Letter>& letters,
-                       const std::vector<LetterPlace>& places, std::vector<lanes::LetterResult>& results) {
-  const auto is_late = [](const lanes::LetterResult& result) {
+void mark_late_letters(LetterAccess& access, const std::vector<engine::Letter>& letters,
+                       const std::vector<LetterPlace>& places, std::vector<engine::LetterResult>& results) {
+  const auto is_late = [](const engine::LetterResult& result) {
     return result.outcome == LetterOutcome::settled && !result.is_durable;
   };
   std::vector<LetterPlace> marks;
@@ -90,7 +90,7 @@ void mark_late_letters(LetterAccess& access, const std::vector<lanes::Letter>& l
     newest_ms = std::max(newest_ms, letters[i].record.timestamp_ms);
   }
   if (!access.topics().mark_settled(std::move(marks), newest_ms))
-    std::ranges::replace_if(results, is_late, lanes::LetterResult{LetterOutcome::pending});
+    std::ranges::replace_if(results, is_late, engine::LetterResult{LetterOutcome::pending});
 }
 
 // Returns the cursors that follow the page.
@@ -102,13 +102,13 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     return cursors_of(stores);
   }
   SHOAL_TRY(cursor, LetterRanges::parse(scan.cursor));
-  const auto letters = std::make_shared<std::vector<lanes::Letter>>();
+  const auto letters = std::make_shared<std::vector<engine::Letter>>();
   std::vector<LetterPlace> places;
   std::size_t bytes = 0;
   const auto read = access.read(cursor, [&](LetterPlace place, std::optional<kafka::RecordCopy> record) {
     if (places.size() == management::letters_per_request_max || bytes >= letter_request_bytes) return false;
     if (!record) return true;
-    lanes::Letter letter = access.parse(std::move(*record), place);
+    engine::Letter letter = access.parse(std::move(*record), place);
     if (!matches(scan, failure_of_letter(letter, ""), letter.record.timestamp_ms)) return true;
     bytes += letter_bytes(letter.record);
     letters->push_back(std::move(letter));
@@ -120,13 +120,13 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     if (!cursor.is_log() || access.retains(cursor.log_type())) return read.error();
     for (LetterRanges::Range& range : cursor.ranges) range.begin = range.end;
   }
-  SHOAL_TRY(results, access.deliver(lanes::LetterAction::check, letters));
+  SHOAL_TRY(results, access.deliver(engine::LetterAction::check, letters));
   mark_late_letters(access, *letters, places, results);
-  SHOAL_TRYV(find_originals(access, *letters,
-                            [](lanes::Letter& letter, const shoal_record&) { letter.is_truncated = false; }));
-  std::map<std::string, Result<lanes::Catalogue::Entry>> types;
+  SHOAL_TRYV(find_originals(
+      access, *letters, [](engine::Letter& letter, const shoal_record&) { letter.is_truncated = false; }));
+  std::map<std::string, Result<engine::Catalogue::Entry>> types;
   for (std::size_t i = 0; i < places.size(); ++i) {
-    const lanes::Letter& letter = (*letters)[i];
+    const engine::Letter& letter = (*letters)[i];
     if (results[i].outcome == LetterOutcome::retry) return access.unanswered(letter);
     if (results[i].outcome == LetterOutcome::settled) continue;
     if (results[i].outcome == LetterOutcome::no_receiver && is_unaddressed(access.config(), letter))
@@ -160,7 +160,7 @@ Result<management::PendingLetters> scan_letters(const LetterParts& parts,
                                                 const management::LetterScan& scan) {
   management::PendingLetters page;
   std::set<std::string> causes;
-  const auto take = [&](const lanes::Letter&, management::PendingLetter letter,
+  const auto take = [&](const engine::Letter&, management::PendingLetter letter,
                         management::LetterCause cause) {
     if (causes.insert(cause.cause).second) page.causes.push_back(std::move(cause));
     page.letters.push_back(std::move(letter));
@@ -176,7 +176,7 @@ Result<management::LetterBodies> scan_letter_bodies(const LetterParts& parts,
   SHOAL_ASSERT(!scan.type.empty());  // the filter is what limits a caller to the type that it may read
   management::LetterBodies page;
   const auto type = parts.find_type(scan.type);
-  const auto take = [&](const lanes::Letter& letter, management::PendingLetter pending,
+  const auto take = [&](const engine::Letter& letter, management::PendingLetter pending,
                         const management::LetterCause& cause) {
     if (page.letters.size() == scan.limit) return false;
     page.letters.push_back({std::move(pending), letter.type, letter.entity, letter.message,

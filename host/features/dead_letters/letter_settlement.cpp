@@ -14,8 +14,8 @@
 namespace shoal::control {
 namespace {
 
-using lanes::LetterAction;
-using lanes::LetterOutcome;
+using engine::LetterAction;
+using engine::LetterOutcome;
 
 constexpr std::size_t originals_per_request_max = 4;  // each may have many megabytes
 
@@ -88,9 +88,9 @@ Result<void> read_letter_prefix(LetterAccess& access, std::vector<NamedLetter>& 
 }
 
 // A missing right to create the settled topic must show before anything is replayed.
-bool replay_needs_marks(const LetterParts& parts, const std::vector<lanes::Letter>& letters) {
+bool replay_needs_marks(const LetterParts& parts, const std::vector<engine::Letter>& letters) {
   std::set<std::string> types;
-  for (const lanes::Letter& letter : letters) types.insert(letter.type);
+  for (const engine::Letter& letter : letters) types.insert(letter.type);
   return std::ranges::any_of(types, [&parts](const std::string& name) {
     const auto type = parts.find_type(name);
     return type && !type.value().is_durable;
@@ -98,7 +98,7 @@ bool replay_needs_marks(const LetterParts& parts, const std::vector<lanes::Lette
 }
 
 // Returns true if the letter is settled, but no log remembers that.
-bool count_letter(management::SettledCounts& counts, LetterAction action, const lanes::LetterResult& result,
+bool count_letter(management::SettledCounts& counts, LetterAction action, const engine::LetterResult& result,
                   const LetterPlace& place) {
   if (result.outcome == LetterOutcome::done) {
     ++(action == LetterAction::replay ? counts.replayed : counts.discarded);
@@ -114,7 +114,7 @@ bool count_letter(management::SettledCounts& counts, LetterAction action, const 
   return !result.is_durable;
 }
 
-Error why_unsettled(const LetterAccess& access, LetterAction action, const lanes::Letter& letter) {
+Error why_unsettled(const LetterAccess& access, LetterAction action, const engine::Letter& letter) {
   Error cause = access.unanswered(letter);
   if (action != LetterAction::discard) return cause;
   return error(cause.code,
@@ -131,7 +131,7 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
   SHOAL_TRY(named, parse_letter_batch(batch));
   SHOAL_TRYV(read_letter_prefix(access, named));
   management::SettledBatch settled;
-  const auto letters = std::make_shared<std::vector<lanes::Letter>>();
+  const auto letters = std::make_shared<std::vector<engine::Letter>>();
   std::vector<std::uint32_t> indexes;
   std::size_t originals = 0;
   for (std::uint32_t index = 0; index < named.size(); ++index) {
@@ -140,7 +140,7 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
       continue;
     }
     const LetterPlace& place = named[index].copies.front();
-    lanes::Letter& letter = letters->emplace_back(access.parse(std::move(*named[index].record), place));
+    engine::Letter& letter = letters->emplace_back(access.parse(std::move(*named[index].record), place));
     indexes.push_back(index);
     if (action != LetterAction::replay) continue;
     if (batch.allows_unsigned.value_or(false)) letter.is_unsigned = false;

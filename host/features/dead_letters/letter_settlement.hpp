@@ -9,7 +9,7 @@
 namespace shoal::control {
 
 // It blocks. Fails with `unavailable` if all letters would remain.
-Result<management::SettledBatch> settle_letters(const LetterParts& parts, lanes::LetterAction action,
+Result<management::SettledBatch> settle_letters(const LetterParts& parts, engine::LetterAction action,
                                                 const management::LetterBatch& batch);
 
 }  // namespace shoal::control

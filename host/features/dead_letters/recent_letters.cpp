@@ -8,7 +8,7 @@
 namespace shoal::control {
 namespace {
 
-bool is_letter_stored(const LetterParts& parts, const lanes::DeadLetterEntry& letter) {
+bool is_letter_stored(const LetterParts& parts, const engine::DeadLetterEntry& letter) {
   if (letter.position) {
     const auto config = parts.config->get();
     return std::ranges::any_of(config->sources, [&](const config::Source& source) {
@@ -19,7 +19,7 @@ bool is_letter_stored(const LetterParts& parts, const lanes::DeadLetterEntry& le
              sources::dead_letter_topic(source, letter.position->topic);
     });
   }
-  using Kind = lanes::DeadLetterKind;
+  using Kind = engine::DeadLetterKind;
   if (letter.kind == Kind::reply || letter.kind == Kind::emit) return stores_own_letters(parts, letter.type);
   if (!letter.sender) return false;
   const auto type = parts.types->known(letter.type);
@@ -27,7 +27,7 @@ bool is_letter_stored(const LetterParts& parts, const lanes::DeadLetterEntry& le
   // An undeliverable tell or a cancelled ask is stored by its sender. The latter is also listed under it.
   const bool is_output =
       letter.kind == Kind::tell || (letter.sender->type == letter.type && letter.sender->id == letter.id);
-  return is_output && letter.reason == lanes::DeadLetterReason::skipped &&
+  return is_output && letter.reason == engine::DeadLetterReason::skipped &&
          stores_own_letters(parts, letter.sender->type);
 }
 
@@ -39,15 +39,15 @@ bool stores_own_letters(const LetterParts& parts, const std::string& name) {
          (type->is_durable || parts.outputs->get()->routes.find(type->type->number, type->type->number));
 }
 
-management::DeadLetterPage recent_letters(const LetterParts& parts, lanes::DeadLetterLog::Page page) {
+management::DeadLetterPage recent_letters(const LetterParts& parts, engine::DeadLetterLog::Page page) {
   management::DeadLetterPage shown{{}, page.last, page.missed};
-  for (lanes::DeadLetterEntry& entry : page.entries) {
+  for (engine::DeadLetterEntry& entry : page.entries) {
     management::DeadLetter letter;
     letter.is_stored = is_letter_stored(parts, entry);
     letter.number = entry.number;
     letter.time_ms = entry.time_ms;
-    letter.kind = lanes::name_of(entry.kind);
-    letter.reason = lanes::name_of(entry.reason);
+    letter.kind = engine::name_of(entry.kind);
+    letter.reason = engine::name_of(entry.reason);
     letter.detail = std::move(entry.detail);
     letter.type = std::move(entry.type);
     letter.id = std::move(entry.id);

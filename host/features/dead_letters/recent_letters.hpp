@@ -11,6 +11,6 @@ namespace shoal::control {
 // Whether the named type has a topic or a log for the dead letters of its outputs and replies.
 bool stores_own_letters(const LetterParts& parts, const std::string& name);
 
-management::DeadLetterPage recent_letters(const LetterParts& parts, lanes::DeadLetterLog::Page page);
+management::DeadLetterPage recent_letters(const LetterParts& parts, engine::DeadLetterLog::Page page);
 
 }  // namespace shoal::control

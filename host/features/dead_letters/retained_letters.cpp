@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t retained_reply_bytes = 1024 * 1024;  // the last letter may exceed it
 constexpr int emit_index_bits = 20;                        // a log record cannot hold that many emits
 
-std::string retained_in(const lanes::PendingEmits& emits, const LetterRanges::Range& range) {
+std::string retained_in(const engine::PendingEmits& emits, const LetterRanges::Range& range) {
   std::string reply;
   for (const auto& [id, letter] : emits.retained_letters()) {
     const auto offset = static_cast<std::int64_t>(id.sequence.value << emit_index_bits | id.index);
@@ -41,8 +41,8 @@ void serve_retained(const LetterParts& parts, std::string_view target,
   const ShardId id{static_cast<std::uint32_t>(range.partition)};
   const auto type = parts.types->find(asked.value().log_type());
   if (!type || id.value >= type->shard_count) return done(error(ErrorCode::unavailable, "it is not open"));
-  parts.lanes->lane(*type, id).put([type, id, range, done = std::move(done)](lanes::Lane& lane) {
-    lanes::Shard* shard = lane.find_shard(type->number, id);
+  parts.lanes->lane(*type, id).put([type, id, range, done = std::move(done)](engine::Lane& lane) {
+    engine::Shard* shard = lane.find_shard(type->number, id);
     if (shard == nullptr || !shard->is_open()) return done(error(ErrorCode::unavailable, "it is not open"));
     done(shard->journal() == nullptr ? std::string() : retained_in(shard->journal()->emits(), range));
   });

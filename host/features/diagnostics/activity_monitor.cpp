@@ -69,9 +69,9 @@ void ActivityMonitor::sample() {
   meter_.add(std::move(sample));
 }
 
-std::vector<management::ShardCounters> ActivityMonitor::shard_counters(const lanes::OpenType& type) const {
+std::vector<management::ShardCounters> ActivityMonitor::shard_counters(const engine::OpenType& type) const {
   std::vector<management::ShardCounters> all;
-  for (const lanes::ShardLoad& load : *type.loads)
+  for (const engine::ShardLoad& load : *type.loads)
     all.push_back({!options_.config->get()->cluster.is_on(), load.work_ns, load.entities});
   const auto view = options_.shards->view();
   if (!view) return all;
@@ -82,15 +82,15 @@ std::vector<management::ShardCounters> ActivityMonitor::shard_counters(const lan
   return all;
 }
 
-void ActivityMonitor::add_edges(const lanes::OpenType& type, management::ActivitySample& sample) const {
+void ActivityMonitor::add_edges(const engine::OpenType& type, management::ActivitySample& sample) const {
   using Kind = management::Edge::Kind;
   const auto outputs = options_.outputs->get();
   for (const auto& counters : type.counters) {
     counters->edges.messages.for_each([&](std::uint32_t number, std::uint64_t count) {
-      const std::string receiver = options_.types->name_of(lanes::TypeNumber{number});
+      const std::string receiver = options_.types->name_of(engine::TypeNumber{number});
       if (!receiver.empty()) sample.edges[{type.name, Kind::messages, receiver}] += count;
     });
-    counters->edges.records.for_each([&](lanes::OutputIndex output, std::uint64_t count) {
+    counters->edges.records.for_each([&](engine::OutputIndex output, std::uint64_t count) {
       if (output < outputs->names.size() && !outputs->names.is_dead_letters(output))
         sample.edges[{type.name, Kind::records, outputs->names[output]}] += count;
     });

@@ -29,8 +29,8 @@ class ActivityMonitor : public management::ActivityApi {
   struct Options {
     const config::CurrentConfig* config = nullptr;
     HostHealth* health = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
     const ShardDirectory* shards = nullptr;
     const sources::CurrentOutputs* outputs = nullptr;
@@ -49,8 +49,8 @@ class ActivityMonitor : public management::ActivityApi {
 
  private:
   void sample();
-  std::vector<management::ShardCounters> shard_counters(const lanes::OpenType& type) const;
-  void add_edges(const lanes::OpenType& type, management::ActivitySample& sample) const;
+  std::vector<management::ShardCounters> shard_counters(const engine::OpenType& type) const;
+  void add_edges(const engine::OpenType& type, management::ActivitySample& sample) const;
   void follow_moves();
 
   const Options options_;

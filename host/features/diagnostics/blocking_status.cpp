@@ -7,28 +7,28 @@
 
 namespace shoal::control {
 
-std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type) {
+std::optional<management::BlockingStatus> blocking_status(const engine::OpenType& type) {
   if (!type.pool) return std::nullopt;
-  const lanes::BlockingPool& pool = *type.pool;
+  const engine::BlockingPool& pool = *type.pool;
   management::BlockingStatus status;
   status.threads = pool.threads();
   status.running = pool.running();
   for (std::uint32_t lane = 0; lane < pool.lanes(); ++lane) {
-    const lanes::BlockingCounters& counters = pool.counters(LaneIndex{lane});
+    const engine::BlockingCounters& counters = pool.counters(LaneIndex{lane});
     status.turns_total += counters.turns.load(std::memory_order_relaxed);
     status.waiting += counters.waiting.load(std::memory_order_relaxed);
     status.waiting_bytes += counters.waiting_bytes.load(std::memory_order_relaxed);
   }
   for (std::uint32_t thread = 0; thread < pool.threads(); ++thread) {
-    lanes::TurnWatchdog::State turn =
-        type.watchdog->state(LaneIndex{thread}, lanes::TurnWatchdog::Clock::now());
+    engine::TurnWatchdog::State turn =
+        type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());
     status.turn_seconds = std::max(status.turn_seconds, turn.seconds);
     if (turn.stuck) status.stuck.push_back(std::move(*turn.stuck));
   }
   return status;
 }
 
-management::HealthIssue blocking_issue(const lanes::OpenType& type) {
+management::HealthIssue blocking_issue(const engine::OpenType& type) {
   const auto status = blocking_status(type);
   if (!status || status->stuck.size() < status->threads) return {};
   return {
@@ -42,7 +42,7 @@ management::HealthIssue blocking_issue(const lanes::OpenType& type) {
       .type = type.name};
 }
 
-std::vector<std::string> running_entities(const lanes::OpenType& type) {
+std::vector<std::string> running_entities(const engine::OpenType& type) {
   std::vector<std::string> ids;
   if (!type.pool) return ids;
   for (std::uint32_t thread = 0; thread < type.pool->threads(); ++thread) {

@@ -14,12 +14,12 @@
 namespace shoal::control {
 
 // Returns nullopt for a type whose turns are not allowed to block.
-std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type);
+std::optional<management::BlockingStatus> blocking_status(const engine::OpenType& type);
 
 // Returns the reason why no turn of the type can start, or an issue without text if a turn can start.
-management::HealthIssue blocking_issue(const lanes::OpenType& type);
+management::HealthIssue blocking_issue(const engine::OpenType& type);
 
 // The percent-encoded ids of the entities whose turns are running.
-std::vector<std::string> running_entities(const lanes::OpenType& type);
+std::vector<std::string> running_entities(const engine::OpenType& type);
 
 }  // namespace shoal::control

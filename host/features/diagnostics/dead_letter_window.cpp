@@ -23,12 +23,12 @@ std::optional<DeadLetterWindow::Excess> DeadLetterWindow::check(const Totals& no
 
   Excess excess{.inputs = now.turns_succeeded - before_window_.turns_succeeded};
   std::uint64_t most = 0;
-  for (std::size_t index = 0; index < lanes::dead_letter_reasons; ++index) {
-    const auto reason = static_cast<lanes::DeadLetterReason>(index);
+  for (std::size_t index = 0; index < engine::dead_letter_reasons; ++index) {
+    const auto reason = static_cast<engine::DeadLetterReason>(index);
     const std::uint64_t count = now.dead_letters[index] - before_window_.dead_letters[index];
     // A turn that refuses its message has succeeded, so that input is counted already.
-    if (reason != lanes::DeadLetterReason::refused_by_turn) excess.inputs += count;
-    if (!lanes::is_unintended(reason)) continue;
+    if (reason != engine::DeadLetterReason::refused_by_turn) excess.inputs += count;
+    if (!engine::is_unintended(reason)) continue;
     excess.unintended += count;
     if (count <= most) continue;
     most = count;

@@ -21,12 +21,12 @@ class DeadLetterWindow {
   // Counts since the type was opened. If any of them falls, the window starts again.
   struct Totals {
     std::uint64_t turns_succeeded = 0;
-    std::array<std::uint64_t, lanes::dead_letter_reasons> dead_letters{};  // by reason
+    std::array<std::uint64_t, engine::dead_letter_reasons> dead_letters{};  // by reason
   };
   struct Excess {
     std::uint64_t unintended = 0;
     std::uint64_t inputs = 0;
-    lanes::DeadLetterReason commonest = lanes::DeadLetterReason::none;
+    engine::DeadLetterReason commonest = engine::DeadLetterReason::none;
   };
 
   // Returns the figures of the last minute if they exceed the limit. Call it about once a second, or more

@@ -20,8 +20,8 @@ struct JournalParts {
 
 // The probes, the status and the metrics.
 void add_probes(HostParts& host);
-void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog);
-void add_lane_status(HostParts& host, const lanes::TurnWatchdog& watchdog);
+void add_lane_health(HostParts& host, const engine::TurnWatchdog& watchdog);
+void add_lane_status(HostParts& host, const engine::TurnWatchdog& watchdog);
 void add_journal_health(HostParts& host, const JournalParts& journal);
 // Circuit breakers, and the rate of dead letters.
 void add_rejections(HostParts& host);

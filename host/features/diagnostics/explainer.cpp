@@ -49,12 +49,12 @@ std::string backlog_text(const LagMonitor::PartitionReport& report) {
 
 std::string event_time_text(const LagMonitor::PartitionReport& report) {
   if (!report.time.is_on()) return "";
-  const lanes::PartitionCounters& counters = *report.counters;
+  const engine::PartitionCounters& counters = *report.counters;
   const std::int64_t watermark_ms = counters.watermark_ms;
   return fmt::format(", watermark {}, disorder {} ms{}{}",
                      watermark_ms < 0 ? "none" : management::utc_text(watermark_ms),
                      counters.disorder_max_ms.load(), counters.is_idle ? ", idle" : "",
-                     counters.blocker == lanes::Blocker::aligned ? ", paused by alignment" : "");
+                     counters.blocker == engine::Blocker::aligned ? ", paused by alignment" : "");
 }
 
 std::string host_text(const management::Status& status) {
@@ -106,11 +106,11 @@ management::EventTimeStatus part_of(management::EventTimeStatus all, const confi
 }
 
 // `done` runs on the shard's lane, or never if that is stuck.
-void check_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
+void check_parked(engine::LaneGroup& lanes, const engine::OpenType& type, ShardId shard, std::string id,
                   std::function<void(bool is_parked)> done) {
   lanes.lane(type, shard)
-      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](lanes::Lane& lane) {
-        const lanes::Shard* const home = lane.find_shard(number, shard);
+      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](engine::Lane& lane) {
+        const engine::Shard* const home = lane.find_shard(number, shard);
         done(home != nullptr &&
              (home->guard().is_parked(id) || lane.find_memory(number)->failures.is_parked(id)));
       });
@@ -358,7 +358,7 @@ bool Explainer::add_home(const Subject& shard, Why& why) const {
   return is_self(home.home) || is_self(home.former);
 }
 
-void Explainer::add_threads(const Subject& shard, const lanes::OpenType& type, Why& why) const {
+void Explainer::add_threads(const Subject& shard, const engine::OpenType& type, Why& why) const {
   const LaneIndex lane = type.placement->lane_of(ShardId{shard.shard});
   const TurnSampler::Profile of_lane = options_.lag->profile_of(lane);
   const TurnSampler::Profile of_pool = options_.lag->profile_of_pool(type);

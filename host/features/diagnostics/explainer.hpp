@@ -26,8 +26,8 @@ class Explainer {
  public:
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     ShardDirectory* shards = nullptr;
     const LagMonitor* lag = nullptr;
   };
@@ -63,7 +63,7 @@ class Explainer {
   void explain_type(const Subject& type, const management::Status& status, management::Why& why) const;
   bool explain_shard(const Subject& shard, const management::Status& status, management::Why& why) const;
   bool add_home(const Subject& shard, management::Why& why) const;
-  void add_threads(const Subject& shard, const lanes::OpenType& type, management::Why& why) const;
+  void add_threads(const Subject& shard, const engine::OpenType& type, management::Why& why) const;
   void add_busy_threads(management::Why& why) const;
   std::string activity_text(const TurnSampler::Profile& profile) const;
   void add_parked(const Subject& entity, management::Why why, management::Callback<management::Why> done);

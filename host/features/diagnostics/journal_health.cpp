@@ -33,7 +33,7 @@ Check check_journal(const HostParts& host, const ShardLogs& logs) {
       .add(severity, {.code = "journal_unavailable", .cause = is_refused ? "" : issue});
 }
 
-void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowCommits::Delay& delay,
+void add_slow_journal_warnings(const engine::TypeDirectory& types, const SlowCommits::Delay& delay,
                                std::vector<management::HealthIssue>& issues) {
   const std::string cause =
       delay.is_queued
@@ -44,7 +44,7 @@ void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowComm
           : fmt::format("its storage has taken at least {} for a commit, and replies and outputs wait for it",
                         management::duration_text(delay.ms));
   for (const auto& type : types.all()) {
-    if (type->durability == lanes::Durability::none) continue;
+    if (type->durability == engine::Durability::none) continue;
     issues.push_back({.code = "slow_journal",
                       .message = fmt::format("type {}: the journal is slow on this host", type->name),
                       .cause = cause,
@@ -52,7 +52,7 @@ void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowComm
   }
 }
 
-void add_checkpoint_warning(const lanes::LaneGroup& lanes, std::vector<management::HealthIssue>& issues) {
+void add_checkpoint_warning(const engine::LaneGroup& lanes, std::vector<management::HealthIssue>& issues) {
   for (std::uint32_t index = 0; index < lanes.count(); ++index) {
     std::string cause = lanes.lane(LaneIndex{index}).counters().blocked_checkpoint.text();
     if (!cause.empty()) return issues.push_back({.code = "checkpoint_blocked", .cause = std::move(cause)});
@@ -65,7 +65,7 @@ void add_journal_health(HostParts& host, const JournalParts& journal) {
   auto& commits = host.features.make<SlowCommits>(host.lanes.count());
   host.features.on_poll([&](Features::Clock::time_point) {
     for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
-      const lanes::LaneCounters& counters = host.lanes.lane(LaneIndex{index}).counters();
+      const engine::LaneCounters& counters = host.lanes.lane(LaneIndex{index}).counters();
       commits.add({LaneIndex{index}, static_cast<std::int64_t>(counters.log_delay_ms.load()),
                    process::steady_ms(), static_cast<std::int64_t>(counters.log_queued_ms.load())});
     }

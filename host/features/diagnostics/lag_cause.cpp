@@ -10,7 +10,7 @@ namespace shoal::control {
 
 namespace {
 
-using lanes::Bottleneck;
+using engine::Bottleneck;
 using management::duration_text;
 using management::HealthIssue;
 

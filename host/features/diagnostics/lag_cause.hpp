@@ -31,8 +31,8 @@ struct LagEvidence {
 
   ShardState shard = ShardState::settled;
   std::string shard_detail{};  // unless the shard is settled, a clause such as "has no home"
-  // How often the lane has reported each lanes::Bottleneck.
-  std::array<std::uint32_t, lanes::bottleneck_count> bottlenecks{};
+  // How often the lane has reported each engine::Bottleneck.
+  std::array<std::uint32_t, engine::bottleneck_count> bottlenecks{};
 
   // The next members describe the thread that runs the shard's turns: its lane, or its type's pool.
   std::string thread = "its lane";
@@ -46,7 +46,7 @@ struct LagEvidence {
   std::string fullest_output{};       // the topic with the most unacknowledged records of the lane, if known
 
   std::string type{};
-  std::uint64_t forwards_pending = 0;  // see lanes::PartitionCounters
+  std::uint64_t forwards_pending = 0;  // see engine::PartitionCounters
   std::uint64_t forwards_gated = 0;
 };
 

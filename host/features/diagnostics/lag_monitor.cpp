@@ -23,38 +23,38 @@ constexpr std::int64_t growing_lag_ms_min = 3'000;
 
 // The consumer's high watermark is only a fallback. It is stale while fetches or the lane hang, and includes
 // the records of open transactions, which cannot be read yet.
-PartitionLag::Sample sample_counters(lanes::PartitionCounters& counters, std::int64_t unix_ms) {
+PartitionLag::Sample sample_counters(engine::PartitionCounters& counters, std::int64_t unix_ms) {
   PartitionLag::Sample sample;
   const std::int64_t next = counters.before_forwards(counters.next_commit);
   const std::int64_t position = counters.position.load(std::memory_order_relaxed);
   const std::int64_t probed = counters.probed_end.load(std::memory_order_relaxed);
-  const bool has_probe = probed != lanes::unanswered_offset && probed != lanes::unknown_offset;
+  const bool has_probe = probed != engine::unanswered_offset && probed != engine::unknown_offset;
   sample.end = has_probe ? probed : counters.high_watermark.load(std::memory_order_relaxed);
   sample.is_end_stale = !has_probe;
-  sample.bottleneck = counters.bottleneck.exchange(lanes::Bottleneck::turns, std::memory_order_relaxed);
-  if (counters.reading != lanes::Reading::here || next < 0) return sample;
+  sample.bottleneck = counters.bottleneck.exchange(engine::Bottleneck::turns, std::memory_order_relaxed);
+  if (counters.reading != engine::Reading::here || next < 0) return sample;
   sample.next = next;
   sample.end = std::max(sample.end, position);
   // The issue about retried turns names only their entities, but this blocker delays all the others, too.
-  const lanes::Blocker blocker = counters.blocker;
-  sample.is_paused = lanes::partition_pauses.has(blocker) && blocker != lanes::Blocker::retries_full;
+  const engine::Blocker blocker = counters.blocker;
+  sample.is_paused = engine::partition_pauses.has(blocker) && blocker != engine::Blocker::retries_full;
   const std::int64_t timestamp_ms = counters.last_timestamp.load(std::memory_order_relaxed);
   if (position > next && timestamp_ms > 0) sample.record_age_ms = unix_ms - timestamp_ms;
   return sample;
 }
 
-management::PartitionTimeStatus time_status_of(const lanes::PartitionCounters& counters) {
+management::PartitionTimeStatus time_status_of(const engine::PartitionCounters& counters) {
   const std::int64_t watermark_ms = counters.watermark_ms;
   return {watermark_ms < 0 ? std::nullopt : std::optional(watermark_ms), counters.disorder_max_ms,
-          counters.is_idle, counters.blocker == lanes::Blocker::aligned};
+          counters.is_idle, counters.blocker == engine::Blocker::aligned};
 }
 
-std::string fullest_output(const sources::OutputTopics& outputs, const lanes::LaneCounters& counters) {
+std::string fullest_output(const sources::OutputTopics& outputs, const engine::LaneCounters& counters) {
   std::string topic;
   std::uint64_t most = 0;
-  for (lanes::OutputIndex sink = 0; sink < outputs.topics.size(); ++sink) {
+  for (engine::OutputIndex sink = 0; sink < outputs.topics.size(); ++sink) {
     if (outputs.names.is_dead_letters(sink)) continue;
-    const lanes::OutputCounters& output = counters.outputs[sink];
+    const engine::OutputCounters& output = counters.outputs[sink];
     const std::uint64_t reported = output.acknowledged + output.failed;  // read before the starts
     const std::uint64_t in_flight = output.emitted - reported;
     if (in_flight <= most) continue;
@@ -66,7 +66,7 @@ std::string fullest_output(const sources::OutputTopics& outputs, const lanes::La
 
 }  // namespace
 
-ShardCondition condition_of(const host_sharding::ShardingView* view, lanes::TypeNumber type, ShardId shard) {
+ShardCondition condition_of(const host_sharding::ShardingView* view, engine::TypeNumber type, ShardId shard) {
   using State = LagEvidence::ShardState;
   if (view == nullptr) return {};
   const sharding::TypeNumber number{type.value};
@@ -103,7 +103,7 @@ void LagMonitor::poll(const host_sharding::ShardingView* view, std::int64_t now_
   partitions_due_ms_ = now_ms + lag_sample_interval_ms;
   Round round{view, now_ms, unix_ms, std::exchange(lags_, {})};
   auto reports = std::make_shared<Reports>();
-  for (const lanes::SourceIndex source : options_.sources->indexes()) sample_source(source, round, *reports);
+  for (const engine::SourceIndex source : options_.sources->indexes()) sample_source(source, round, *reports);
   const std::lock_guard lock(mutex_);
   reports_ = std::move(reports);
 }
@@ -112,12 +112,12 @@ void LagMonitor::sample_turns(std::int64_t now_ms) {
   const auto types = options_.types->all();
   const std::lock_guard lock(mutex_);
   std::erase_if(pools_, [&types](const auto& sampled) {
-    const auto type = std::ranges::find(types, sampled.first, &lanes::OpenType::number);
+    const auto type = std::ranges::find(types, sampled.first, &engine::OpenType::number);
     return type == types.end() || !(*type)->pool || (*type)->pool != sampled.second.pool.lock();
   });
   for (const auto& type : types) {
     if (!type->pool || pools_.contains(type->number)) continue;
-    std::vector<const lanes::TurnWatch*> watches;
+    std::vector<const engine::TurnWatch*> watches;
     for (std::uint32_t thread = 0; thread < type->pool->threads(); ++thread)
       watches.push_back(&type->pool->watch(thread));
     pools_.try_emplace(type->number, SampledPool{type->pool, {std::move(watches), evidence_window_ms}});
@@ -126,19 +126,19 @@ void LagMonitor::sample_turns(std::int64_t now_ms) {
   for (auto& [type, pool] : pools_) pool.sampler.sample(now_ms);
 }
 
-const TurnSampler* LagMonitor::sampler_of_pool(const lanes::OpenType& type) const {
+const TurnSampler* LagMonitor::sampler_of_pool(const engine::OpenType& type) const {
   const auto found = pools_.find(type.number);
   return type.pool && found != pools_.end() ? &found->second.sampler : nullptr;
 }
 
-void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports& reports) {
+void LagMonitor::sample_source(engine::SourceIndex source, Round& round, Reports& reports) {
   const auto settings = options_.sources->settings_of(source);
   const auto type = settings ? options_.types->find(settings->type) : nullptr;
   if (type == nullptr) return;
   const std::uint32_t warning_ms = options_.config->get()->node.lag_warning_ms;
   const bool is_paused =
       options_.lanes->paused_sources().contains(settings->name) || options_.lanes->is_withdrawn(*type);
-  for (const lanes::PartitionPlan& plan : options_.sources->plans_of(source, 0)) {
+  for (const engine::PartitionPlan& plan : options_.sources->plans_of(source, 0)) {
     lags_.insert(round.earlier_lags.extract(plan.counters));
     PartitionLag& lag = lags_.try_emplace(plan.counters, warning_ms).first->second;
     const ShardId shard = type->placement->shard_of(plan.partition);
@@ -172,10 +172,10 @@ void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports&
 }
 
 // Every turn on a lane holds up all of the lane's shards. A turn in a pool holds up only its own shard.
-void LagMonitor::add_lane_evidence(LagEvidence& evidence, const lanes::OpenType& type, ShardId shard,
+void LagMonitor::add_lane_evidence(LagEvidence& evidence, const engine::OpenType& type, ShardId shard,
                                    Round& round) const {
   const LaneIndex lane = type.placement->lane_of(shard);
-  const lanes::LaneCounters& counters = options_.lanes->lane(lane).counters();
+  const engine::LaneCounters& counters = options_.lanes->lane(lane).counters();
   evidence.journal_delay_ms = static_cast<std::int64_t>(counters.log_delay_ms.load());
   evidence.fullest_output = fullest_output(*options_.outputs->get(), counters);
   const auto profile_in_round = [&round](const TurnSampler& sampler) -> const TurnSampler::Profile& {
@@ -265,7 +265,7 @@ TurnSampler::Profile LagMonitor::profile_of(LaneIndex lane) const {
   return lanes_[lane.value].profile();
 }
 
-TurnSampler::Profile LagMonitor::profile_of_pool(const lanes::OpenType& type) const {
+TurnSampler::Profile LagMonitor::profile_of_pool(const engine::OpenType& type) const {
   const std::lock_guard lock(mutex_);
   const TurnSampler* pool = sampler_of_pool(type);
   return pool == nullptr ? TurnSampler::Profile{} : pool->profile();

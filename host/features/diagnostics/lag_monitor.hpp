@@ -29,7 +29,7 @@ struct ShardCondition {
 };
 
 // `view` is null on a standalone host.
-ShardCondition condition_of(const host_sharding::ShardingView* view, lanes::TypeNumber type, ShardId shard);
+ShardCondition condition_of(const host_sharding::ShardingView* view, engine::TypeNumber type, ShardId shard);
 
 class LagMonitor {
  public:
@@ -38,8 +38,8 @@ class LagMonitor {
 
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    const lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    const engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     const sources::SourceController* sources = nullptr;  // null without Kafka
     const sources::CurrentOutputs* outputs = nullptr;
   };
@@ -52,7 +52,7 @@ class LagMonitor {
     bool is_read_here = false;
     std::int64_t lag_ms = 0;
     std::int64_t lag_records = 0;
-    std::shared_ptr<const lanes::PartitionCounters> counters{};
+    std::shared_ptr<const engine::PartitionCounters> counters{};
     config::SourceTime time{};
     std::shared_ptr<const management::HealthIssue> issue{};  // null unless the partition is late
     bool is_lag_growing = false;  // it lags by seconds, and records arrive faster than they are finished
@@ -74,14 +74,14 @@ class LagMonitor {
 
   // These two functions cover the last `evidence_window_ms`. A type without a pool has an empty profile.
   TurnSampler::Profile profile_of(LaneIndex lane) const;
-  TurnSampler::Profile profile_of_pool(const lanes::OpenType& type) const;
+  TurnSampler::Profile profile_of_pool(const engine::OpenType& type) const;
   LagEvidence::Entity entity_of(const TurnSampler::Turn& turn) const;
 
  private:
   // A partition that is opened again has other counters, and so starts without a history.
-  using Lags = std::map<std::shared_ptr<lanes::PartitionCounters>, PartitionLag>;
+  using Lags = std::map<std::shared_ptr<engine::PartitionCounters>, PartitionLag>;
   struct SampledPool {
-    std::weak_ptr<lanes::BlockingPool> pool;  // a reopened type has another
+    std::weak_ptr<engine::BlockingPool> pool;  // a reopened type has another
     TurnSampler sampler;
   };
   // What the partitions share in one round of samples.
@@ -93,10 +93,10 @@ class LagMonitor {
     std::map<const TurnSampler*, TurnSampler::Profile> profiles{};
   };
 
-  const TurnSampler* sampler_of_pool(const lanes::OpenType& type) const;
+  const TurnSampler* sampler_of_pool(const engine::OpenType& type) const;
   void sample_turns(std::int64_t now_ms);
-  void sample_source(lanes::SourceIndex source, Round& round, Reports& reports);
-  void add_lane_evidence(LagEvidence& evidence, const lanes::OpenType& type, ShardId shard,
+  void sample_source(engine::SourceIndex source, Round& round, Reports& reports);
+  void add_lane_evidence(LagEvidence& evidence, const engine::OpenType& type, ShardId shard,
                          Round& round) const;
 
   const Options options_;
@@ -106,7 +106,7 @@ class LagMonitor {
   Lags lags_;
   mutable std::mutex mutex_;  // guards changes of the members below, and other threads' reads
   std::vector<TurnSampler> lanes_;
-  std::map<lanes::TypeNumber, SampledPool> pools_;
+  std::map<engine::TypeNumber, SampledPool> pools_;
   std::shared_ptr<const Reports> reports_ = std::make_shared<const Reports>();
 };
 

@@ -23,7 +23,7 @@ namespace {
 constexpr std::uint64_t full_window_percent = 70;
 constexpr std::uint64_t full_rows_percent = 80;
 
-void add_request_window_warning(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+void add_request_window_warning(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
   const std::uint64_t percent = type.requests.bytes_used->load() * 100 / type.requests.bytes_max;
   if (percent < full_window_percent) return;
   issues.push_back({.code = "request_window_full",
@@ -32,7 +32,7 @@ void add_request_window_warning(const lanes::OpenType& type, std::vector<managem
                     .type = type.name});
 }
 
-void add_row_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
+void add_row_warnings(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
   for (const auto& counters : type.counters) {
     std::string cause = counters->large_states.text();
     if (cause.empty()) continue;
@@ -42,7 +42,7 @@ void add_row_warnings(const lanes::OpenType& type, std::vector<management::Healt
                       .type = type.name});
     break;
   }
-  const std::uint64_t own_bytes = type.sum(&lanes::TypeCounters::row_bytes);
+  const std::uint64_t own_bytes = type.sum(&engine::TypeCounters::row_bytes);
   if (type.row_budget == nullptr || own_bytes == 0) return;
   const std::uint64_t percent = type.row_budget->bytes_used.load() * 100 / type.row_budget->bytes_max;
   if (percent < full_rows_percent) return;
@@ -55,11 +55,11 @@ void add_row_warnings(const lanes::OpenType& type, std::vector<management::Healt
 }
 
 // Names one of the type's failing workers, or returns an empty string if there are none.
-std::string worker_failure(const lanes::OpenType& type) {
+std::string worker_failure(const engine::OpenType& type) {
   for (const auto& counters : type.counters) {
     const std::string failure = counters->worker_failure.text();
     if (failure.empty()) continue;
-    const std::uint64_t failing = type.sum(&lanes::TypeCounters::failing_workers);
+    const std::uint64_t failing = type.sum(&engine::TypeCounters::failing_workers);
     return fmt::format("type {}: {}{}", type.name, failure,
                        failing > 1 ? fmt::format(", and {} more workers have failed", failing - 1) : "");
   }
@@ -72,11 +72,11 @@ struct AffectedOfType {
   std::string reason;
 };
 
-AffectedOfType sum_affected(const lanes::OpenType& type,
-                            lanes::AffectedEntities lanes::TypeCounters::*which) {
+AffectedOfType sum_affected(const engine::OpenType& type,
+                            engine::AffectedEntities engine::TypeCounters::*which) {
   AffectedOfType sum;
   for (const auto& counters : type.counters) {
-    const lanes::AffectedEntities& of_lane = (*counters).*which;
+    const engine::AffectedEntities& of_lane = (*counters).*which;
     const std::uint64_t count = of_lane.count.load(std::memory_order_relaxed);
     const std::string id = of_lane.id.text();
     if (count > 0 && !id.empty())
@@ -95,12 +95,12 @@ management::HealthIssue waiting_issue(std::string code, const std::string& type,
 }
 
 // Parking is offered only for a single state, since many unreadable states point to the module.
-void add_waiting_entities(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
-  if (AffectedOfType retrying = sum_affected(type, &lanes::TypeCounters::retrying); retrying.count > 0) {
+void add_waiting_entities(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  if (AffectedOfType retrying = sum_affected(type, &engine::TypeCounters::retrying); retrying.count > 0) {
     retrying.reason.insert(0, "its turn is being retried: ");
     issues.push_back(waiting_issue("turns_retried", type.name, retrying));
   }
-  const AffectedOfType unreadable = sum_affected(type, &lanes::TypeCounters::unreadable);
+  const AffectedOfType unreadable = sum_affected(type, &engine::TypeCounters::unreadable);
   if (unreadable.count == 0) return;
   management::HealthIssue& issue =
       issues.emplace_back(waiting_issue("unreadable_states", type.name, unreadable));
@@ -112,22 +112,22 @@ void add_waiting_entities(const lanes::OpenType& type, std::vector<management::H
   issue.command = fmt::format("shoal entity park {} {}", type.name, management::shell_word(id));
 }
 
-void add_type_warnings(const lanes::OpenType& type, const config::Config& config,
+void add_type_warnings(const engine::OpenType& type, const config::Config& config,
                        std::vector<management::HealthIssue>& issues) {
-  if (const std::uint64_t parked = type.sum(&lanes::TypeCounters::parked); parked > 0) {
+  if (const std::uint64_t parked = type.sum(&engine::TypeCounters::parked); parked > 0) {
     issues.push_back({.code = "parked_entities",
                       .message = fmt::format("type {} has {} parked {}", type.name, parked,
                                              parked == 1 ? "entity" : "entities"),
                       .type = type.name});
   }
   add_waiting_entities(type, issues);
-  if (type.sum(&lanes::TypeCounters::state_outside_events) > 0) {
+  if (type.sum(&engine::TypeCounters::state_outside_events) > 0) {
     issues.push_back({.code = "state_outside_events",
                       .message = fmt::format(
                           "type {} is event-sourced, but its handlers change its state directly", type.name),
                       .type = type.name});
   }
-  const std::uint64_t reordered = type.sum(&lanes::TypeCounters::reordered);
+  const std::uint64_t reordered = type.sum(&engine::TypeCounters::reordered);
   if (reordered > 0 && config::settings_of(config, type.name).source_order == "timestamp") {
     issues.push_back({.code = "records_reordered",
                       .message = fmt::format("type {}: at least {} of its records have run out of order",
@@ -136,13 +136,13 @@ void add_type_warnings(const lanes::OpenType& type, const config::Config& config
   }
   if (std::string failure = worker_failure(type); !failure.empty())
     issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
-  if (const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked); blocked > 0) {
+  if (const std::uint64_t blocked = type.sum(&engine::TypeCounters::shards_blocked); blocked > 0) {
     issues.push_back(
         {.code = "retrying_asks_full",
          .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
          .type = type.name});
   }
-  if (const std::uint64_t full = type.sum(&lanes::TypeCounters::shards_full_of_letters); full > 0) {
+  if (const std::uint64_t full = type.sum(&engine::TypeCounters::shards_full_of_letters); full > 0) {
     issues.push_back(
         {.code = "dead_letters_full",
          .message = fmt::format("type {}: {} of its shards accept no reliable tells", type.name, full),
@@ -151,14 +151,14 @@ void add_type_warnings(const lanes::OpenType& type, const config::Config& config
   add_request_window_warning(type, issues);
   add_row_warnings(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
-    const auto turn = type.watchdog->state(LaneIndex{thread}, lanes::TurnWatchdog::Clock::now());
-    if (turn.stuck) issues.push_back(lanes::stuck_pool_issue(LaneIndex{thread}, turn));
+    const auto turn = type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());
+    if (turn.stuck) issues.push_back(engine::stuck_pool_issue(LaneIndex{thread}, turn));
   }
 }
 
 // A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
 // usually wait for a service that all hosts share.
-management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& watchdog) {
+management::Check check_lanes(const HostParts& host, const engine::TurnWatchdog& watchdog) {
   using management::Severity;
   management::Check check{"lanes"};
   const bool is_shutting_down = host.loading.phase() > application::HostPhase::serving;
@@ -176,7 +176,7 @@ management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& 
   const std::chrono::milliseconds hung_after(config->node.turn_timeout_ms + config->node.progress_warning_ms);
   for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
     const LaneIndex lane{index};
-    const auto turn = watchdog.state(lane, lanes::TurnWatchdog::Clock::now());
+    const auto turn = watchdog.state(lane, engine::TurnWatchdog::Clock::now());
     // A restart must not cut a shutdown short, which has its own time limit.
     const bool is_hung = !is_shutting_down && std::chrono::duration<double>(turn.seconds) >= hung_after;
     if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
@@ -189,7 +189,7 @@ management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& 
 
 }  // namespace
 
-void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog) {
+void add_lane_health(HostParts& host, const engine::TurnWatchdog& watchdog) {
   host.health.add_checks([&](HostHealth::Checks& checks) { checks.push_back(check_lanes(host, watchdog)); });
   host.health.add_warnings([&host](HostHealth::Issues& issues) {
     const auto config = host.config.get();

@@ -36,7 +36,7 @@ void PartitionLag::add(const Sample& sample) {
   if (next_ >= arrivals_.end()) return;
   if (recent_.size() > rate_samples) recent_.erase(recent_.begin());
   recent_.push_back({now_ms_, arrivals_.end(), next_,
-                     sample.is_unserved ? lanes::Bottleneck::recovery : sample.bottleneck});
+                     sample.is_unserved ? engine::Bottleneck::recovery : sample.bottleneck});
 }
 
 LagEvidence PartitionLag::evidence() const {

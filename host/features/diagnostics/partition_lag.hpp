@@ -27,7 +27,7 @@ class PartitionLag {
     // Whether no host reads the partition because its shard is moving or has no home.
     bool is_unserved = false;
     bool is_paused = false;  // by an operator, or by a failure that has its own health issue
-    lanes::Bottleneck bottleneck = lanes::Bottleneck::turns;
+    engine::Bottleneck bottleneck = engine::Bottleneck::turns;
     // The age of some unfinished record according to its timestamp. It is used only for a backlog whose
     // arrival this host has not seen, such as after a restart.
     std::optional<std::int64_t> record_age_ms{};
@@ -48,7 +48,7 @@ class PartitionLag {
     std::int64_t time_ms = 0;
     std::int64_t end = 0;
     std::int64_t next = 0;
-    lanes::Bottleneck bottleneck = lanes::Bottleneck::turns;
+    engine::Bottleneck bottleneck = engine::Bottleneck::turns;
   };
 
   std::int64_t threshold_ms_;

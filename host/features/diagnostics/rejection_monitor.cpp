@@ -12,19 +12,19 @@ namespace shoal::control {
 
 namespace {
 
-DeadLetterWindow::Totals dead_letter_totals(const lanes::OpenType& type) {
+DeadLetterWindow::Totals dead_letter_totals(const engine::OpenType& type) {
   DeadLetterWindow::Totals totals;
   for (const auto& counters : type.counters) {
-    for (std::size_t reason = 0; reason < lanes::dead_letter_reasons; ++reason)
+    for (std::size_t reason = 0; reason < engine::dead_letter_reasons; ++reason)
       totals.dead_letters[reason] += counters->dead_letters[reason].load(std::memory_order_acquire);
   }
-  totals.turns_succeeded = type.sum(&lanes::TypeCounters::turns_succeeded);
+  totals.turns_succeeded = type.sum(&engine::TypeCounters::turns_succeeded);
   return totals;
 }
 
 // For example: "the record flights/3 offset 17 for entity N1: field 'dep': expected a number".
-std::string example_text(const lanes::DeadLetterEntry& letter) {
-  std::string text = fmt::format("the {}", lanes::name_of(letter.kind));
+std::string example_text(const engine::DeadLetterEntry& letter) {
+  std::string text = fmt::format("the {}", engine::name_of(letter.kind));
   if (const auto& position = letter.position) {
     text += fmt::format(" {}/{} offset {}", position->topic, position->partition, position->offset);
   } else if (!letter.message.empty()) {
@@ -45,13 +45,13 @@ management::Check RejectionMonitor::check_breakers() const {
     if (shards.empty()) continue;
     std::ranges::sort(shards);
     std::string cause = "too many consecutive inputs became dead letters";
-    const auto letter = options_.dead_letters->find_newest([&type](const lanes::DeadLetterEntry& entry) {
-      const bool is_guarded = entry.position || entry.kind == lanes::DeadLetterKind::tell;
-      return is_guarded && lanes::is_unintended(entry.reason) && entry.type == type->name;
+    const auto letter = options_.dead_letters->find_newest([&type](const engine::DeadLetterEntry& entry) {
+      const bool is_guarded = entry.position || entry.kind == engine::DeadLetterKind::tell;
+      return is_guarded && engine::is_unintended(entry.reason) && entry.type == type->name;
     });
     if (letter)
       cause +=
-          fmt::format(", most recently as {}: {}", lanes::name_of(letter->reason), example_text(*letter));
+          fmt::format(", most recently as {}: {}", engine::name_of(letter->reason), example_text(*letter));
     std::string message = fmt::format(
         "type {}: the circuit breaker is open in {} of its shards on {}, so records and reliable tells wait, "
         "apart from probes that grow every 10 s",
@@ -71,8 +71,8 @@ void RejectionMonitor::add_warnings(std::vector<management::HealthIssue>& issues
   for (const auto& type : options_.types->all()) {
     const auto excess = windows_[type->number].check(dead_letter_totals(*type), process::steady_ms());
     if (!excess) continue;
-    std::string cause = fmt::format("the most common reason is {}", lanes::name_of(excess->commonest));
-    const auto letter = options_.dead_letters->find_newest([&](const lanes::DeadLetterEntry& entry) {
+    std::string cause = fmt::format("the most common reason is {}", engine::name_of(excess->commonest));
+    const auto letter = options_.dead_letters->find_newest([&](const engine::DeadLetterEntry& entry) {
       return entry.reason == excess->commonest && entry.type == type->name;
     });
     if (letter) cause += ", as for " + example_text(*letter);

@@ -20,8 +20,8 @@ class RejectionMonitor {
  public:
   struct Options {
     std::string host;  // this host's name
-    const lanes::TypeDirectory* types = nullptr;
-    const lanes::DeadLetterLog* dead_letters = nullptr;  // supplies the examples
+    const engine::TypeDirectory* types = nullptr;
+    const engine::DeadLetterLog* dead_letters = nullptr;  // supplies the examples
   };
 
   explicit RejectionMonitor(Options options) : options_(std::move(options)) {}
@@ -34,7 +34,7 @@ class RejectionMonitor {
  private:
   const Options options_;
   std::mutex mutex_;  // guards `windows_`
-  std::map<lanes::TypeNumber, DeadLetterWindow> windows_;
+  std::map<engine::TypeNumber, DeadLetterWindow> windows_;
 };
 
 }  // namespace shoal::control

@@ -10,7 +10,7 @@
 
 namespace shoal::control {
 
-TurnSampler::TurnSampler(std::vector<const lanes::TurnWatch*> watches, std::int64_t window_ms)
+TurnSampler::TurnSampler(std::vector<const engine::TurnWatch*> watches, std::int64_t window_ms)
     : watches_(std::move(watches)), window_ms_(window_ms), running_(watches_.size()) {}
 
 void TurnSampler::sample(std::int64_t now_ms) {

@@ -15,7 +15,7 @@ namespace shoal::control {
 
 class TurnSampler {
  public:
-  using Turn = lanes::TurnWatch::Snapshot;
+  using Turn = engine::TurnWatch::Snapshot;
 
   struct RunningTurn {
     Turn turn;
@@ -32,7 +32,7 @@ class TurnSampler {
   };
 
   // The watches must outlive the sampler. Samples are retained for `window_ms`.
-  TurnSampler(std::vector<const lanes::TurnWatch*> watches, std::int64_t window_ms);
+  TurnSampler(std::vector<const engine::TurnWatch*> watches, std::int64_t window_ms);
 
   void sample(std::int64_t now_ms);
   Profile profile() const;
@@ -43,7 +43,7 @@ class TurnSampler {
     std::vector<Turn> turns{};
   };
 
-  std::vector<const lanes::TurnWatch*> watches_;
+  std::vector<const engine::TurnWatch*> watches_;
   std::int64_t window_ms_;
   std::vector<RunningTurn> running_;  // by thread; a turn's number is 0 while the thread has none
   std::deque<Round> rounds_;

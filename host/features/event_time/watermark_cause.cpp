@@ -74,12 +74,12 @@ HoldFinding silent_hold(const PartitionEvidence& partition) {
 }
 
 HoldFinding partition_hold(const PartitionEvidence& partition) {
-  if (partition.blocker == lanes::Blocker::source_paused) {
+  if (partition.blocker == engine::Blocker::source_paused) {
     return {HoldState::waiting, "whose source is paused", "resume the source",
             "shoal source resume " + partition.source};
   }
-  if (partition.blocker == lanes::Blocker::aligned) return {HoldState::normal, "which alignment has paused"};
-  if (lanes::partition_pauses.has(partition.blocker)) {
+  if (partition.blocker == engine::Blocker::aligned) return {HoldState::normal, "which alignment has paused"};
+  if (engine::partition_pauses.has(partition.blocker)) {
     return {HoldState::stuck, "which is blocked", "resolve the issue that blocks the partition",
             management::why_command(partition.name)};
   }
@@ -168,7 +168,7 @@ std::int64_t HoldWatch::observe(std::optional<std::int64_t> watermark_ms, std::i
   return now_ms - *changed_at_ms_;
 }
 
-void HoldWatch::observe_holds(std::vector<lanes::OutputHold> holds) {
+void HoldWatch::observe_holds(std::vector<engine::OutputHold> holds) {
   if (holds != holds_) normal_at_ms_ = not_stuck_at_ms_ = now_ms_;
   holds_ = std::move(holds);
 }

@@ -36,7 +36,7 @@ struct PartitionEvidence {
   std::int64_t quiet_ms = 0;                 // since it last finished a record, or came to this host
   bool is_receiving = false;                 // it has finished a record recently
   bool is_idle = false;
-  lanes::Blocker blocker = lanes::Blocker::none;
+  engine::Blocker blocker = engine::Blocker::none;
   std::int64_t lag_records = 0;
   std::int64_t lag_ms = 0;
   std::shared_ptr<const management::HealthIssue> lag_issue{};
@@ -75,14 +75,14 @@ class HoldWatch {
   std::int64_t observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms);
   // Takes the alarms and tells that hold the watermark. One that is stuck stays first in its shard, so a
   // change is progress, and restarts the timeout. Call it after `observe`.
-  void observe_holds(std::vector<lanes::OutputHold> holds);
+  void observe_holds(std::vector<engine::OutputHold> holds);
   // Returns the state to report. Call it after each `observe`.
   State confirm(State if_lasting, std::int64_t timeout_ms);
 
  private:
   std::optional<std::int64_t> watermark_ms_;
   std::optional<std::int64_t> changed_at_ms_;
-  std::vector<lanes::OutputHold> holds_;
+  std::vector<engine::OutputHold> holds_;
   std::int64_t now_ms_ = 0;
   std::int64_t normal_at_ms_ = 0;
   std::int64_t not_stuck_at_ms_ = 0;

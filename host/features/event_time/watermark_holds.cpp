@@ -55,7 +55,7 @@ struct WatermarkHolds::EarliestHold {
 
 WatermarkHolds::WatermarkHolds(const Needs& needs, WatermarkRound& round)
     : needs_(needs), round_(round), table_(needs.lanes.watermarks().table()) {
-  for (lanes::ShardTimeStatus& status : needs.lanes.watermarks().statuses()) {
+  for (engine::ShardTimeStatus& status : needs.lanes.watermarks().statuses()) {
     const std::pair key(status.type, status.shard);
     open_shards_[key] = std::move(status);
   }
@@ -66,7 +66,7 @@ management::WatermarkStatus WatermarkHolds::examine(const std::string& type) {
   if (const auto found = std::ranges::find(examined, type, &Status::type); found != examined.end())
     return *found;
   const Published published = published_of(type);
-  const auto slowest = std::ranges::min_element(published, {}, &lanes::Watermarks::output_ms);
+  const auto slowest = std::ranges::min_element(published, {}, &engine::Watermarks::output_ms);
   Status status{type, published.empty() ? std::nullopt : known_time(slowest->output_ms)};
   HoldWatch& watch = round_.watch_of(type);
   status.unchanged_ms = watch.observe(status.watermark_ms, round_.now_ms);
@@ -120,10 +120,10 @@ void WatermarkHolds::confirm(Status& type, EarliestHold& own, HoldWatch& watch) 
   }
 }
 
-std::vector<lanes::OutputHold> WatermarkHolds::alarms_and_tells_holding(const Status& type) const {
-  using enum lanes::OutputHold::Kind;
-  const lanes::TypeNumber number = journal::type_number(type.type);
-  std::vector<lanes::OutputHold> holds;
+std::vector<engine::OutputHold> WatermarkHolds::alarms_and_tells_holding(const Status& type) const {
+  using enum engine::OutputHold::Kind;
+  const engine::TypeNumber number = journal::type_number(type.type);
+  std::vector<engine::OutputHold> holds;
   for (const auto& [key, shard] : open_shards_) {
     if (shard.type == number && (shard.hold.kind == alarm || shard.hold.kind == tell) &&
         shard.hold.time_ms <= type.watermark_ms)
@@ -139,9 +139,9 @@ WatermarkHolds::Published WatermarkHolds::published_of(const std::string& type) 
   Published shards = found == table_.end() ? Published{} : found->second;
   shards.resize(known ? known->placement->shard_count() : 0);
   std::uint64_t epoch = 0;
-  for (const lanes::Watermarks& shard : shards) epoch = std::max(epoch, shard.epoch);
+  for (const engine::Watermarks& shard : shards) epoch = std::max(epoch, shard.epoch);
   std::ranges::replace_if(
-      shards, [epoch](const lanes::Watermarks& shard) { return shard.epoch < epoch; }, lanes::Watermarks{});
+      shards, [epoch](const engine::Watermarks& shard) { return shard.epoch < epoch; }, engine::Watermarks{});
   return shards;
 }
 
@@ -149,11 +149,11 @@ WatermarkHolds::Published WatermarkHolds::published_of(const std::string& type) 
 bool WatermarkHolds::add_shard_holds(const Status& type, const Published& published,
                                      EarliestHold& own) const {
   if (published.empty())
-    own.add(HoldKind::shard, lanes::no_watermark, type.type, explain_missing_type(type.type));
+    own.add(HoldKind::shard, engine::no_watermark, type.type, explain_missing_type(type.type));
   bool is_elsewhere = false;
-  const lanes::TypeNumber number = journal::type_number(type.type);
+  const engine::TypeNumber number = journal::type_number(type.type);
   for (ShardId shard{0}; shard.value < published.size(); ++shard.value) {
-    const lanes::Watermarks& committed = published[shard.value];
+    const engine::Watermarks& committed = published[shard.value];
     const std::string name = fmt::format("{}/{}", type.type, shard.value);
     const ShardCondition condition = condition_of(round_.view, number, shard);
     const auto open = open_shards_.find({number, shard});
@@ -174,36 +174,36 @@ bool WatermarkHolds::add_shard_holds(const Status& type, const Published& publis
   return is_elsewhere;
 }
 
-void WatermarkHolds::add_input_hold(const std::string& type, const lanes::InputBound& bound,
+void WatermarkHolds::add_input_hold(const std::string& type, const engine::InputBound& bound,
                                     EarliestHold& own) const {
-  if (bound.kind == lanes::InputBound::Kind::sources) {
-    own.add(HoldKind::source, lanes::no_watermark, type, explain_missing_source(type));
-  } else if (bound.kind == lanes::InputBound::Kind::reset) {
+  if (bound.kind == engine::InputBound::Kind::sources) {
+    own.add(HoldKind::source, engine::no_watermark, type, explain_missing_source(type));
+  } else if (bound.kind == engine::InputBound::Kind::reset) {
     // A reset in progress has paused sources.
     const std::vector<std::string> sources = config::pipeline_of(round_.config, type).sources;
     const bool may_be_running = std::ranges::all_of(
         sources, [this](const std::string& name) { return needs_.lanes.paused_sources().contains(name); });
     HoldFinding finding = explain_unfinished_reset(sources);
     if (!may_be_running) finding.timeout_ms = watermark_settling_ms;
-    own.add(HoldKind::source, lanes::no_watermark, type, std::move(finding));
+    own.add(HoldKind::source, engine::no_watermark, type, std::move(finding));
   }
 }
 
-void WatermarkHolds::add_output_hold(const std::string& type, const lanes::ShardTimeStatus& shard,
+void WatermarkHolds::add_output_hold(const std::string& type, const engine::ShardTimeStatus& shard,
                                      EarliestHold& own) const {
-  const lanes::OutputHold& hold = shard.hold;
+  const engine::OutputHold& hold = shard.hold;
   if (own.hold && own.hold->time_ms < known_time(hold.time_ms)) return;
   const HoldOwner owner{type,
                         management::entity_subject(type, shard.shard.value, hold.entity, hold.entity.size())};
   switch (hold.kind) {
-    case lanes::OutputHold::Kind::input:
+    case engine::OutputHold::Kind::input:
       return;
-    case lanes::OutputHold::Kind::tell:
+    case engine::OutputHold::Kind::tell:
       return own.add(HoldKind::tell, hold.time_ms, owner.subject,
                      explain_tell_hold(owner, name_of_type(hold.type), hold.shard));
-    case lanes::OutputHold::Kind::ask:
+    case engine::OutputHold::Kind::ask:
       return own.add(HoldKind::ask, hold.time_ms, owner.subject, explain_ask_hold(owner));
-    case lanes::OutputHold::Kind::alarm:
+    case engine::OutputHold::Kind::alarm:
       return own.add(HoldKind::alarm, hold.time_ms, owner.subject,
                      explain_alarm_hold(owner, recent_failure(type)));
   }
@@ -211,15 +211,15 @@ void WatermarkHolds::add_output_hold(const std::string& type, const lanes::Shard
 
 // If many alarms fail, the log may have dropped the letter of the one that holds the watermark.
 std::string WatermarkHolds::recent_failure(const std::string& type) const {
-  const auto letter = needs_.dead_letters.find_newest([&type](const lanes::DeadLetterEntry& entry) {
-    return entry.kind == lanes::DeadLetterKind::turn && entry.type == type && !entry.detail.empty();
+  const auto letter = needs_.dead_letters.find_newest([&type](const engine::DeadLetterEntry& entry) {
+    return entry.kind == engine::DeadLetterKind::turn && entry.type == type && !entry.detail.empty();
   });
   const bool is_recent = letter && process::unix_ms() - letter->time_ms < recent_failure_ms;
   return is_recent ? letter->detail : "";
 }
 
 // The receiver of a reliable tell is durable, so it is configured unless it has been removed.
-std::string WatermarkHolds::name_of_type(lanes::TypeNumber number) const {
+std::string WatermarkHolds::name_of_type(engine::TypeNumber number) const {
   for (const config::EntityType& type : round_.config.types) {
     if (journal::type_number(type.name) == number) return type.name;
   }
@@ -229,9 +229,9 @@ std::string WatermarkHolds::name_of_type(lanes::TypeNumber number) const {
 // Returns the highest watermark among the partitions of the type's pipeline, as far as this host knows.
 std::int64_t WatermarkHolds::leading_ms(const std::string& type) const {
   const config::Pipeline pipeline = config::pipeline_of(round_.config, type);
-  std::int64_t time_ms = lanes::no_watermark;
+  std::int64_t time_ms = engine::no_watermark;
   for (const std::string& name : pipeline.types) {
-    for (const lanes::Watermarks& shard : published_of(name))
+    for (const engine::Watermarks& shard : published_of(name))
       time_ms = std::max(time_ms, shard.partitions_ms);
   }
   for (const LagMonitor::PartitionReport& report : round_.partitions) {
@@ -244,8 +244,8 @@ std::int64_t WatermarkHolds::leading_ms(const std::string& type) const {
 void WatermarkHolds::add_partition_holds(const Status& type, EarliestHold& own) {
   const std::optional<std::int64_t> leading = known_time(leading_ms(type.type));
   for (const LagMonitor::PartitionReport& report : round_.partitions) {
-    const lanes::PartitionCounters& counters = *report.counters;
-    if (report.type != type.type || counters.reading == lanes::Reading::elsewhere) continue;
+    const engine::PartitionCounters& counters = *report.counters;
+    if (report.type != type.type || counters.reading == engine::Reading::elsewhere) continue;
     const std::string name = fmt::format("{}/{}", report.topic, report.partition);
     const WatermarkRound::Change finished =
         round_.follow(report.source + " " + name, counters.before_forwards(counters.next_commit));
@@ -272,11 +272,11 @@ void WatermarkHolds::add_partition_holds(const Status& type, EarliestHold& own) 
 }
 
 // The lanes also pause a source that waits for its receivers, which no operator can resume.
-lanes::Blocker WatermarkHolds::blocker_of(const LagMonitor::PartitionReport& report) const {
-  if (!report.is_read_here) return lanes::Blocker::unassigned;
-  const lanes::Blocker blocker = report.counters->blocker;
-  if (blocker == lanes::Blocker::source_paused && !needs_.lanes.paused_sources().contains(report.source))
-    return lanes::Blocker::preparing;
+engine::Blocker WatermarkHolds::blocker_of(const LagMonitor::PartitionReport& report) const {
+  if (!report.is_read_here) return engine::Blocker::unassigned;
+  const engine::Blocker blocker = report.counters->blocker;
+  if (blocker == engine::Blocker::source_paused && !needs_.lanes.paused_sources().contains(report.source))
+    return engine::Blocker::preparing;
   return blocker;
 }
 

@@ -19,9 +19,9 @@ class WatermarkHolds {
  public:
   // These objects must outlive the WatermarkHolds.
   struct Needs {
-    const lanes::LaneGroup& lanes;
-    const lanes::TypeDirectory& types;
-    const lanes::DeadLetterLog& dead_letters;  // has the errors of alarms
+    const engine::LaneGroup& lanes;
+    const engine::TypeDirectory& types;
+    const engine::DeadLetterLog& dead_letters;  // has the errors of alarms
   };
 
   WatermarkHolds(const Needs& needs, WatermarkRound& round);
@@ -32,26 +32,27 @@ class WatermarkHolds {
 
  private:
   using Status = management::WatermarkStatus;
-  using Published = std::vector<lanes::Watermarks>;
+  using Published = std::vector<engine::Watermarks>;
   struct EarliestHold;
 
   Published published_of(const std::string& type) const;
-  std::vector<lanes::OutputHold> alarms_and_tells_holding(const Status& type) const;
+  std::vector<engine::OutputHold> alarms_and_tells_holding(const Status& type) const;
   bool add_shard_holds(const Status& type, const Published& published, EarliestHold& own) const;
-  void add_input_hold(const std::string& type, const lanes::InputBound& bound, EarliestHold& own) const;
-  void add_output_hold(const std::string& type, const lanes::ShardTimeStatus& shard, EarliestHold& own) const;
+  void add_input_hold(const std::string& type, const engine::InputBound& bound, EarliestHold& own) const;
+  void add_output_hold(const std::string& type, const engine::ShardTimeStatus& shard,
+                       EarliestHold& own) const;
   void add_partition_holds(const Status& type, EarliestHold& own);
   bool adopt_upstream_holds(Status& type);
   void confirm(Status& type, EarliestHold& own, HoldWatch& watch);
-  lanes::Blocker blocker_of(const LagMonitor::PartitionReport& report) const;
+  engine::Blocker blocker_of(const LagMonitor::PartitionReport& report) const;
   std::int64_t leading_ms(const std::string& type) const;
   std::string recent_failure(const std::string& type) const;
-  std::string name_of_type(lanes::TypeNumber number) const;
+  std::string name_of_type(engine::TypeNumber number) const;
 
   Needs needs_;
   WatermarkRound& round_;
-  const lanes::WatermarkBoard::Table table_;
-  std::map<std::pair<lanes::TypeNumber, ShardId>, lanes::ShardTimeStatus> open_shards_;
+  const engine::WatermarkBoard::Table table_;
+  std::map<std::pair<engine::TypeNumber, ShardId>, engine::ShardTimeStatus> open_shards_;
 };
 
 }  // namespace shoal::control

@@ -24,13 +24,13 @@ management::SourceTimeStatus time_status_of(const WatermarkRound& round, const c
                                       source.time.idle_after_ms};
   for (const LagMonitor::PartitionReport& report : round.partitions) {
     if (report.source != source.name) continue;
-    const lanes::PartitionCounters& counters = *report.counters;
+    const engine::PartitionCounters& counters = *report.counters;
     status.disorder_max_ms = std::max(status.disorder_max_ms, counters.disorder_max_ms.load());
     status.late_total += counters.late;
     status.no_time_total += counters.no_time;
     status.future_total += counters.future;
     if (counters.is_idle) ++status.idle_partitions;
-    if (report.is_read_here && counters.blocker == lanes::Blocker::aligned) ++status.aligned_partitions;
+    if (report.is_read_here && counters.blocker == engine::Blocker::aligned) ++status.aligned_partitions;
   }
   return status;
 }
@@ -45,10 +45,10 @@ void warn_if_recent(WatermarkRound& round, const std::string& subject, std::uint
 
 // Input turns out to be late in its turn, which may be in a later stage, or on another host than its
 // partition.
-void check_late_input(WatermarkRound& round, const lanes::OpenType& type) {
+void check_late_input(WatermarkRound& round, const engine::OpenType& type) {
   std::uint64_t total = 0;
   for (const auto& of_lane : type.counters)
-    total += of_lane->dead_letters[static_cast<std::size_t>(lanes::DeadLetterReason::late)];
+    total += of_lane->dead_letters[static_cast<std::size_t>(engine::DeadLetterReason::late)];
   if (total == 0) return;
   const config::Pipeline pipeline = config::pipeline_of(round.config, type.name);
   management::SourceTimeStatus worst;

@@ -21,10 +21,10 @@ class WatermarkMonitor {
  public:
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    const lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    const engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     const LagMonitor* lag = nullptr;
-    const lanes::DeadLetterLog* dead_letters = nullptr;  // has the errors of alarms
+    const engine::DeadLetterLog* dead_letters = nullptr;  // has the errors of alarms
   };
 
   explicit WatermarkMonitor(Options options) : options_(options) {}

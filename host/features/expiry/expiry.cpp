@@ -19,12 +19,12 @@ constexpr std::chrono::milliseconds input_report_interval{500};
 constexpr std::chrono::milliseconds input_report_timeout{3'000};
 constexpr std::int64_t expiry_delay_usual_ms = 15'000;
 
-void report_input(lanes::LaneGroup& group, std::function<void(const lanes::InputReport&)> done) {
-  group.gather<lanes::InputReport>(
-      [](lanes::Lane& lane) { return std::vector{lane.part<lanes::ExpiryRun>().report()}; },
-      [done = std::move(done)](const std::vector<lanes::InputReport>& parts) {
-        lanes::InputReport all;
-        for (const lanes::InputReport& part : parts) all.merge(part);
+void report_input(engine::LaneGroup& group, std::function<void(const engine::InputReport&)> done) {
+  group.gather<engine::InputReport>(
+      [](engine::Lane& lane) { return std::vector{lane.part<engine::ExpiryRun>().report()}; },
+      [done = std::move(done)](const std::vector<engine::InputReport>& parts) {
+        engine::InputReport all;
+        for (const engine::InputReport& part : parts) all.merge(part);
         done(all);
       });
 }
@@ -77,14 +77,14 @@ class HorizonMonitor {
 
  private:
   struct Round {
-    void add(const lanes::InputReport& part) {
+    void add(const engine::InputReport& part) {
       const std::lock_guard lock(mutex);
       report.merge(part);
       --outstanding;
     }
 
     std::mutex mutex;
-    lanes::InputReport report;
+    engine::InputReport report;
     std::int64_t outstanding = 1;
   };
 
@@ -117,8 +117,8 @@ class HorizonMonitor {
     };
     const auto config = host_.config.get();
     horizon_.add(round->report, types_with_backlogs(*config), {ms_of(began_), ms_of(now)});
-    host_.lanes.on_each_lane([unix_ms = horizon_.unix_ms()](lanes::Lane& lane) {
-      lane.part<lanes::ExpiryRun>().set_horizon(unix_ms);
+    host_.lanes.on_each_lane([unix_ms = horizon_.unix_ms()](engine::Lane& lane) {
+      lane.part<engine::ExpiryRun>().set_horizon(unix_ms);
     });
     const std::int64_t delay_ms = process::unix_ms() - std::max(horizon_.unix_ms(), needed_since_ms_);
     delay_ = delay_ms < expiry_delay_usual_ms + config->node.progress_warning_ms ? "" : horizon_.obstacle();

@@ -15,7 +15,7 @@ constexpr std::int64_t slow_tell_ms = 10'000;
 
 }  // namespace
 
-std::string encode_input_report(const lanes::InputReport& report) {
+std::string encode_input_report(const engine::InputReport& report) {
   std::string text = fmt::format("{}\n", report.tell_age_ms);
   for (const auto& [name, type] : report.types) {
     text += fmt::format("{} {} {}", name, type.shard_count, type.finished_until_ms);
@@ -25,14 +25,14 @@ std::string encode_input_report(const lanes::InputReport& report) {
   return text;
 }
 
-lanes::InputReport decode_input_report(const std::string& text) {
-  lanes::InputReport report;
+engine::InputReport decode_input_report(const std::string& text) {
+  engine::InputReport report;
   std::istringstream lines(text);
   if (!(lines >> report.tell_age_ms) || report.tell_age_ms < 0) return {};
   for (std::string line; std::getline(lines >> std::ws, line);) {
     std::istringstream fields(line);
     std::string name;
-    lanes::InputReport::OfType type;
+    engine::InputReport::OfType type;
     if (!(fields >> name >> type.shard_count >> type.finished_until_ms) || type.finished_until_ms < 0) break;
     for (std::uint32_t shard = 0; fields >> shard && shard < type.shard_count;)
       type.open_shards.insert(shard);
@@ -41,7 +41,7 @@ lanes::InputReport decode_input_report(const std::string& text) {
   return report;
 }
 
-void InputHorizon::add(const lanes::InputReport& report, const std::set<std::string>& types, Period period) {
+void InputHorizon::add(const engine::InputReport& report, const std::set<std::string>& types, Period period) {
   for (const std::string& name : types) {
     const auto type = report.types.find(name);
     if (type != report.types.end() && type->second.open_shards.size() == type->second.shard_count) continue;

@@ -13,8 +13,8 @@
 namespace shoal::control {
 
 // host/http/WIRE.md specifies the text. Decoding ignores everything from the first malformed line on.
-std::string encode_input_report(const lanes::InputReport& report);
-lanes::InputReport decode_input_report(const std::string& text);
+std::string encode_input_report(const engine::InputReport& report);
+engine::InputReport decode_input_report(const std::string& text);
 
 class InputHorizon {
  public:
@@ -25,7 +25,7 @@ class InputHorizon {
   };
 
   // `types` are those that may have a backlog. The horizon advances only if all their shards have reported.
-  void add(const lanes::InputReport& report, const std::set<std::string>& types, Period period);
+  void add(const engine::InputReport& report, const std::set<std::string>& types, Period period);
   // 0 until it is known.
   std::int64_t unix_ms() const { return unix_ms_; }
   // Describes what the horizon is most probably waiting for.

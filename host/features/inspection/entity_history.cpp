@@ -56,15 +56,15 @@ std::vector<std::string> texts_of(const Page& page) {
 }
 
 // Fails with `not_found` if the log has no record of the entity, with `refused` if the type is not durable,
-// and like lanes::read_history.
+// and like engine::read_history.
 void show_history(const HostParts& host, const management::EntityPath& entity,
                   const management::HistoryQuery& query,
                   const management::Callback<management::EntityHistory>& done) {
   const auto located = host.shards.locate(entity);
   if (!located) return done(located.error());
-  const lanes::OpenType& type = *located.value().type;
+  const engine::OpenType& type = *located.value().type;
   const std::string& name = type.name;
-  if (type.durability == lanes::Durability::none) {
+  if (type.durability == engine::Durability::none) {
     return done(error(ErrorCode::refused,
                       "type {} has no history: its durability is none, set types.{}.durability", name, name));
   }
@@ -88,8 +88,8 @@ void show_history(const HostParts& host, const management::EntityPath& entity,
     done(std::move(history));
   };
   host.lanes.on_shard(type, located.value().shard, take,
-                      [wanted, take](lanes::Lane& lane, const lanes::Shard* shard) {
-                        lanes::read_history(lane.core().ctx, shard, wanted, take);
+                      [wanted, take](engine::Lane& lane, const engine::Shard* shard) {
+                        engine::read_history(lane.core().ctx, shard, wanted, take);
                       });
 }
 

@@ -20,7 +20,7 @@ namespace shoal::control {
 
 namespace {
 
-using ScannedLine = lanes::EntityScan::Line;
+using ScannedLine = engine::EntityScan::Line;
 
 bool append_line_error(const std::string& why, std::string& page) {
   page.append(",\"error\":").append(management::write_json(management::value_of(why)));
@@ -31,7 +31,7 @@ bool append_line_error(const std::string& why, std::string& page) {
 bool append_line_members(ScannedLine& line, std::string& page) {
   if (line.kind == ScannedLine::Kind::bare) return true;
   if (line.kind == ScannedLine::Kind::failed) return append_line_error(line.text, page);
-  const std::string etag = lanes::etag_of(line.text);
+  const std::string etag = engine::etag_of(line.text);
   if (line.text.empty()) line.text = "null";
   if (!management::check_json(line.text, SIZE_MAX))
     return append_line_error("the module's description is not one JSON value in UTF-8", page);
@@ -50,7 +50,7 @@ bool append_line_members(ScannedLine& line, std::string& page) {
   return std::ranges::count(members.value(), "error", &management::JsonMember::name) == 0;
 }
 
-std::string write_listing_page(lanes::EntityScan& scan, management::ListingCursor cursor) {
+std::string write_listing_page(engine::EntityScan& scan, management::ListingCursor cursor) {
   std::string page;
   management::ListingTrailer trailer;
   for (ScannedLine& line : scan.take_lines()) {
@@ -79,9 +79,9 @@ struct ListingPage {
       if (!host.control.put([*this] { finish_pass(); }))
         done(error(ErrorCode::overloaded, "the control queue is full: try again"));
     };
-    const lanes::ScanRun::Job job{type->number, ShardId{cursor.shard}, scan, on_pass};
+    const engine::ScanRun::Job job{type->number, ShardId{cursor.shard}, scan, on_pass};
     host.lanes.on_shard(*type, job.shard, done,
-                        [job](lanes::Lane& lane, lanes::Shard*) { lane.part<lanes::ScanRun>().add(job); });
+                        [job](engine::Lane& lane, engine::Shard*) { lane.part<engine::ScanRun>().add(job); });
   }
 
   void finish_pass() const {
@@ -94,9 +94,9 @@ struct ListingPage {
   }
 
   const HostParts& host;
-  std::weak_ptr<const lanes::OpenType> open_type;  // a queued page must not keep the module loaded
+  std::weak_ptr<const engine::OpenType> open_type;  // a queued page must not keep the module loaded
   management::ListingCursor cursor;
-  std::shared_ptr<lanes::EntityScan> scan;
+  std::shared_ptr<engine::EntityScan> scan;
   management::Callback<std::string> done;
 };
 
@@ -106,14 +106,14 @@ void list_page(const HostParts& host, const management::ListingRequest& request,
                management::ListingCursor cursor, management::Callback<std::string> done) {
   const auto open = host.shards.find_open(request.type);
   if (!open) return done(open.error());
-  const lanes::OpenType& type = *open.value();
+  const engine::OpenType& type = *open.value();
   if (cursor.shard_count != 0 && cursor.shard_count != type.shard_count) {
     return done(error(ErrorCode::refused,
                       "the cursor is from a listing of {} shards, but type {} has {}: omit it to start over",
                       cursor.shard_count, type.name, type.shard_count));
   }
   cursor.shard_count = type.shard_count;
-  const auto scan = std::make_shared<lanes::EntityScan>(request, cursor.position);
+  const auto scan = std::make_shared<engine::EntityScan>(request, cursor.position);
   ListingPage{host, open.value(), std::move(cursor), scan, std::move(done)}.run_pass();
 }
 

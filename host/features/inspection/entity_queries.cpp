@@ -30,11 +30,11 @@ struct ShardListing {
 
 Error control_queue_full() { return error(ErrorCode::overloaded, "the control queue is full: try again"); }
 
-std::vector<ShardListing> list_in_memory(lanes::Lane& lane, journal::TypeNumber type, std::size_t limit) {
+std::vector<ShardListing> list_in_memory(engine::Lane& lane, journal::TypeNumber type, std::size_t limit) {
   std::vector<ShardListing> listings;
   std::size_t active = 0;
   std::size_t inactive = 0;
-  lane.for_each_shard(type, [&](lanes::Shard& shard) {
+  lane.for_each_shard(type, [&](engine::Shard& shard) {
     ShardListing& listing = listings.emplace_back();
     shard.list(limit - active, listing.ids);
     active += listing.ids.size();
@@ -79,10 +79,10 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
 
 struct StateQuery {
   // Describes `stored` if it holds a state, and otherwise the active entity. [lane]
-  void answer(lanes::Lane& lane, const journal::ReadState* stored) const {
-    if (lane.step() != lanes::LaneStep::runs) return done(lanes::shutting_down());
-    lanes::show_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, done,
-                       stored != nullptr && stored->revision > 0 ? stored : nullptr);
+  void answer(engine::Lane& lane, const journal::ReadState* stored) const {
+    if (lane.step() != engine::LaneStep::runs) return done(engine::shutting_down());
+    engine::show_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, done,
+                        stored != nullptr && stored->revision > 0 ? stored : nullptr);
   }
 
   journal::TypeNumber type;
@@ -92,12 +92,12 @@ struct StateQuery {
 };
 
 // The state was current at some instant of the query, even if the entity has been activated since. [control]
-void answer_from_store(journal::StateStore& store, journal::LogShard shard, lanes::Lane& lane,
+void answer_from_store(journal::StateStore& store, journal::LogShard shard, engine::Lane& lane,
                        const StateQuery& query) {
   const std::string_view id = query.id;
   auto states = store.read(shard, std::span(&id, 1));
   if (!states) return query.done(states.error());
-  lane.put([query, state = std::move(states.value().front())](lanes::Lane& owner) {
+  lane.put([query, state = std::move(states.value().front())](engine::Lane& owner) {
     query.answer(owner, state ? &*state : nullptr);
   });
 }
@@ -117,7 +117,7 @@ Result<std::string> key_of(std::string_view hex) {
   return key;
 }
 
-std::string json_of(const lanes::RowPage::Item& row) {
+std::string json_of(const engine::RowPage::Item& row) {
   if (!row.json.empty()) {
     if (auto json = management::to_json(row.json, SHOAL_CODEC_JSON)) return std::move(json).value();
   }
@@ -129,7 +129,7 @@ void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
   const auto open = host.shards.find_open(type);
   if (!open) return done(open.error());
   host.lanes.gather<ShardListing>([number = open.value()->number,
-                                   limit](lanes::Lane& lane) { return list_in_memory(lane, number, limit); },
+                                   limit](engine::Lane& lane) { return list_in_memory(lane, number, limit); },
                                   [&host, limit, done = std::move(done)](std::vector<ShardListing> listings) {
                                     const auto merge = [&host, limit, done, listings = std::move(listings)] {
                                       done(merge_listings(listings, host.store, limit));
@@ -141,12 +141,12 @@ void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
 
 void show_state(const HostParts& host, const management::EntityPath& entity,
                 const management::Callback<management::EntityState>& done) {
-  host.on_entity(entity, done, [&host, id = entity.id, done](lanes::Lane& lane, lanes::Shard* shard) {
+  host.on_entity(entity, done, [&host, id = entity.id, done](engine::Lane& lane, engine::Shard* shard) {
     if (shard == nullptr || !shard->is_durable() || !shard->is_inactive(id))
-      return lanes::show_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
+      return engine::show_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
     const StateQuery query{shard->type_number(), shard->id(), id, done};
-    const lanes::StoredStates& states = shard->states().ledger();
-    if (!states.is_in_store(id, lanes::hash_of(id))) return query.answer(lane, states.find(id).get());
+    const engine::StoredStates& states = shard->states().ledger();
+    if (!states.is_in_store(id, engine::hash_of(id))) return query.answer(lane, states.find(id).get());
     const bool is_queued = host.control.put([&host, &lane, query, log_shard = shard->journal()->log_shard()] {
       answer_from_store(*host.store, log_shard, lane, query);
     });
@@ -161,19 +161,19 @@ void show_rows(const HostParts& host, const management::RowsRequest& request,
   if (!found) return respond.fail(found.error());
   const Result<std::string> from = key_of(request.from);
   if (!from) return respond.fail(from.error());
-  const auto take = [&host, request, done = respond.callback()](Result<lanes::RowPage> rows) {
+  const auto take = [&host, request, done = respond.callback()](Result<engine::RowPage> rows) {
     if (!rows) return done(rows.error());
     const bool is_queued = host.control.put([request, done, page = std::move(rows).value()] {
       management::RowsPage shown{request.type, request.id, {}, hex_of(page.next)};
-      for (const lanes::RowPage::Item& row : page.rows) shown.rows.push_back(json_of(row));
+      for (const engine::RowPage::Item& row : page.rows) shown.rows.push_back(json_of(row));
       done(std::move(shown));
     });
     if (!is_queued) done(control_queue_full());
   };
-  const lanes::RowQuery query{request.id, from.value(), request.limit};
+  const engine::RowQuery query{request.id, from.value(), request.limit};
   host.lanes.on_shard(*found.value().type, found.value().shard, take,
-                      [query, take](lanes::Lane& lane, lanes::Shard* shard) {
-                        lanes::list_rows(lane.core().ctx, lane.core().outflow, shard, query, take);
+                      [query, take](engine::Lane& lane, engine::Shard* shard) {
+                        engine::list_rows(lane.core().ctx, lane.core().outflow, shard, query, take);
                       });
 }
 
@@ -181,10 +181,10 @@ void watch(const HostParts& host, const management::TurnsQuery& query,
            const management::Callback<management::CapturedTurns>& done) {
   host.on_entity(
       query, done,
-      [query, name = host.config.get()->node.name, done](lanes::Lane& lane, const lanes::Shard* shard) {
+      [query, name = host.config.get()->node.name, done](engine::Lane& lane, const engine::Shard* shard) {
         if (shard == nullptr)
           return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-        lanes::LaneContext& ctx = lane.core().ctx;
+        engine::LaneContext& ctx = lane.core().ctx;
         auto turns = ctx.shared_state.watches.poll(shard->type(), shard->id(), query.id, query.cursor,
                                                    ctx.steady_ns());
         if (turns) turns.value().host = name;

@@ -185,8 +185,8 @@ void add_state(Json& object, const journal::StoredState& state) {
 Json json_of_letters(const journal::LetterMark& mark) {
   if (mark.event == journal::LetterEvent::reset) return {{"event", "reset"}};
   return {{"event", mark.event == journal::LetterEvent::issued ? "issued" : "settled"},
-          {"first", lanes::text_of(lanes::LetterId{mark.series, mark.first})},
-          {"last", lanes::text_of(lanes::LetterId{mark.series, mark.last})}};
+          {"first", engine::text_of(engine::LetterId{mark.series, mark.first})},
+          {"last", engine::text_of(engine::LetterId{mark.series, mark.last})}};
 }
 
 void add_effects(Json& object, const journal::Effects& effects) {
@@ -275,11 +275,11 @@ struct AddBody {
     object["bytes"] = fragment.bytes.size();
   }
   void operator()(const journal::Crashes& record) const {
-    lanes::CrashList crashes;
+    engine::CrashList crashes;
     crashes.merge_encoded(record.crashes);
-    for (const lanes::Crash& crash : crashes.all())
+    for (const engine::Crash& crash : crashes.all())
       object["crashed"].push_back(management::percent_encode(crash.entity));
-    const auto note = lanes::TraceNote::decode(record.trace);
+    const auto note = engine::TraceNote::decode(record.trace);
     if (note) object["watched"] = note->is_watched;
     if (note && note->turn) object["announced"] = management::percent_encode(note->turn->entity);
   }

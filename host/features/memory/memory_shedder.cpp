@@ -15,7 +15,7 @@ constexpr std::uint32_t ticks_per_second = 10;
 // Allocators retain freed memory for a while (mimalloc for half a second). A measurement immediately after a
 // round would therefore be too high and passivate too many entities.
 constexpr std::chrono::seconds settle_time{1};
-static_assert(lanes::IdleSweep::tick_ns * ticks_per_second == 1'000'000'000);
+static_assert(engine::IdleSweep::tick_ns * ticks_per_second == 1'000'000'000);
 
 std::string mebibytes(std::uint64_t bytes) {
   std::array<char, 40> text{};
@@ -89,14 +89,14 @@ void MemoryShedder::log_round(std::uint64_t used_bytes) {
 }
 
 void MemoryShedder::begin_count(Clock::time_point now) {
-  now_tick_ = lanes::IdleSweep::tick_of(
+  now_tick_ = engine::IdleSweep::tick_of(
       std::chrono::duration_cast<std::chrono::nanoseconds>(now.time_since_epoch()).count());
   step_ = Step::counting;
   round_ = std::make_shared<Round>();
   round_->outstanding = options_.lane_count;
   round_->census.resize(options_.lane_count);
   for (std::uint32_t lane = 0; lane < options_.lane_count; ++lane) {
-    options_.count(lane, now_tick_, [round = round_, lane](const lanes::ShedCandidates& candidates) {
+    options_.count(lane, now_tick_, [round = round_, lane](const engine::ShedCandidates& candidates) {
       const std::lock_guard lock(round->mutex);
       round->census[lane] = candidates.idle;
       round->reusable_bytes += candidates.reusable_bytes;
@@ -115,7 +115,7 @@ void MemoryShedder::choose() {
   if (!pressure_.is_high()) return;
   used_before_ = used_bytes;
   std::uint64_t candidates = 0;
-  for (const lanes::IdleCensus& lane : census->census) candidates += lane.total();
+  for (const engine::IdleCensus& lane : census->census) candidates += lane.total();
   if (candidates == 0) {
     if (std::exchange(warned_of_no_candidates_, true)) return;
     return options_.warn(
@@ -123,14 +123,14 @@ void MemoryShedder::choose() {
         "\"passivate\" for types whose state can be restored");
   }
   const auto commands =
-      lanes::divide_shedding(census->census, pressure_.to_shed(used_bytes, candidates), now_tick_);
+      engine::divide_shedding(census->census, pressure_.to_shed(used_bytes, candidates), now_tick_);
   last_idle_ticks_ = commands.front().some_from_ticks;
   step_ = Step::shedding;
   round_ = std::make_shared<Round>();
   round_->outstanding = options_.lane_count;
   for (std::uint32_t lane = 0; lane < options_.lane_count; ++lane) {
     options_.shed(lane, commands[lane],
-                  [round = round_](const std::map<lanes::TypeNumber, std::uint64_t>& shed) {
+                  [round = round_](const std::map<engine::TypeNumber, std::uint64_t>& shed) {
                     const std::lock_guard lock(round->mutex);
                     for (const auto& [type, count] : shed) round->shed[type] += count;
                     --round->outstanding;
@@ -156,7 +156,7 @@ management::MemoryStatus MemoryShedder::status() const {
   return status_;
 }
 
-std::uint64_t MemoryShedder::shed_total(lanes::TypeNumber type) const {
+std::uint64_t MemoryShedder::shed_total(engine::TypeNumber type) const {
   const std::lock_guard lock(mutex_);
   const auto found = shed_totals_.find(type);
   return found == shed_totals_.end() ? 0 : found->second;

@@ -35,10 +35,10 @@ class MemoryShedder {
     std::chrono::milliseconds interval{5'000};
     std::uint32_t lane_count = 0;
     std::function<std::uint64_t()> used_bytes;  // returns the memory usage of the process
-    // The following two functions forward to the given lane's `lanes::Shedding`.
-    std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus)> count;
-    std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
-    std::function<std::string(lanes::TypeNumber)> name_of;
+    // The following two functions forward to the given lane's `engine::Shedding`.
+    std::function<void(std::uint32_t lane, std::uint32_t now_tick, engine::Shedding::OnCensus)> count;
+    std::function<void(std::uint32_t lane, const engine::ShedCommand&, engine::Shedding::Shed)> shed;
+    std::function<std::string(engine::TypeNumber)> name_of;
     std::function<void(const std::string&)> warn;
     std::function<void(const std::string&)> inform;
   };
@@ -50,16 +50,16 @@ class MemoryShedder {
 
   management::MemoryStatus status() const;
   // How many entities of a type were passivated because of memory pressure.
-  std::uint64_t shed_total(lanes::TypeNumber type) const;
+  std::uint64_t shed_total(engine::TypeNumber type) const;
 
  private:
   // The lanes' replies in one round. They may arrive after the shedder is destroyed.
   struct Round {
     std::mutex mutex;
     std::uint32_t outstanding = 0;
-    std::vector<lanes::IdleCensus> census;  // indexed by lane
+    std::vector<engine::IdleCensus> census;  // indexed by lane
     std::uint64_t reusable_bytes = 0;
-    std::map<lanes::TypeNumber, std::uint64_t> shed;
+    std::map<engine::TypeNumber, std::uint64_t> shed;
   };
   enum class Step { idle, counting, shedding };
 
@@ -76,13 +76,13 @@ class MemoryShedder {
   Step step_ = Step::idle;
   std::shared_ptr<Round> round_;
   std::uint32_t now_tick_ = 0;
-  std::uint64_t used_before_ = 0;                         // the usage at the start of the round
-  bool warned_of_no_candidates_ = false;                  // a warning was logged since the pressure began
-  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // passivation counts that are not logged yet
+  std::uint64_t used_before_ = 0;                          // the usage at the start of the round
+  bool warned_of_no_candidates_ = false;                   // a warning was logged since the pressure began
+  std::map<engine::TypeNumber, std::uint64_t> last_shed_;  // passivation counts that are not logged yet
   std::uint32_t last_idle_ticks_ = 0;
   mutable std::mutex mutex_;
   management::MemoryStatus status_;
-  std::map<lanes::TypeNumber, std::uint64_t> shed_totals_;
+  std::map<engine::TypeNumber, std::uint64_t> shed_totals_;
 };
 
 }  // namespace shoal::control

@@ -99,7 +99,7 @@ struct StartedVersion {
 };
 
 // The sinks are those of a committed revision, so opening them registers nothing that the host would not.
-Result<lanes::SinkFormats> open_sinks(const Sample& sample, const lanes::SinkNames& names) {
+Result<engine::SinkFormats> open_sinks(const Sample& sample, const engine::SinkNames& names) {
   modules::Formats loaded;
   for (const auto& [copy, settings] : sample.format_modules) {
     SHOAL_TRY(file, modules::read_module_copy(copy));
@@ -109,7 +109,7 @@ Result<lanes::SinkFormats> open_sinks(const Sample& sample, const lanes::SinkNam
   modules::FormatTable table;
   table.set(std::move(loaded));
   SHOAL_TRY(settings, control::read_trial_settings(sample.settings));
-  lanes::SinkFormats formats;
+  engine::SinkFormats formats;
   for (const config::Sink& sink : settings.config.sinks) {
     const auto output = names.find_sink(sink.name);
     if (!output) continue;

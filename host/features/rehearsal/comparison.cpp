@@ -37,10 +37,10 @@ management::RehearsalFinding finding_at(const Sample& sample, const Step& step) 
       .type = entity.type, .entity = entity.id, .is_from_empty = step.is_from_empty};
   if (step.record >= entity.records.size()) return finding;
   const SampledRecord& sampled = entity.records[step.record];
-  const lanes::StoredRecord stored(sampled.bytes);
+  const engine::StoredRecord stored(sampled.bytes);
   const shoal_record& record = *stored.get();
   finding.record = {std::string(to_view(record.topic)), record.partition, record.offset,
-                    example_of({std::string(to_view(lanes::message_body_of(record))), sampled.codec})};
+                    example_of({std::string(to_view(engine::message_body_of(record))), sampled.codec})};
   return finding;
 }
 

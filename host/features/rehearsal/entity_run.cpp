@@ -18,7 +18,7 @@ namespace shoal::rehearsal {
 
 namespace {
 
-using lanes::DeadLetterReason;
+using engine::DeadLetterReason;
 
 constexpr std::size_t row_description_bytes_max = 4 * 1024 * 1024;
 
@@ -53,8 +53,8 @@ Effect row_effect(const modules::EntityType& type, std::string_view key, std::st
   return {{"stored_key", as_text(key)}, {"stored_value", as_body(to_bytes(value))}};
 }
 
-void observe_changes(const lanes::EntityChanges& changes, Observation& seen) {
-  for (const lanes::TimerChange& timer : changes.timers) {
+void observe_changes(const engine::EntityChanges& changes, Observation& seen) {
+  for (const engine::TimerChange& timer : changes.timers) {
     seen["timer"].push_back({{"name", as_text(timer.name)},
                              {"cancelled", as_json(timer.cancels)},
                              {"delay_ms", as_json(timer.delay.count())},
@@ -75,9 +75,9 @@ void observe_changes(const lanes::EntityChanges& changes, Observation& seen) {
 }
 
 // Nothing is delivered, so it matters only which ids a partitioner accepts.
-std::shared_ptr<lanes::Placement> placement_of(const SampledType& type) {
-  auto placement = lanes::Placement::of(type.shards, type.partitioner);
-  return (placement ? std::move(placement) : lanes::Placement::of(type.shards, "murmur2")).value();
+std::shared_ptr<engine::Placement> placement_of(const SampledType& type) {
+  auto placement = engine::Placement::of(type.shards, type.partitioner);
+  return (placement ? std::move(placement) : engine::Placement::of(type.shards, "murmur2")).value();
 }
 
 }  // namespace
@@ -95,18 +95,18 @@ Version::Version(const Sample& of, modules::Registry::Types loaded) : sample(of)
     catalogue.add(
         {std::make_shared<modules::KnownType>(type.name, messages), placement_of(type), type.is_durable});
   }
-  std::vector<lanes::OutputIndex> outputs;
+  std::vector<engine::OutputIndex> outputs;
   for (const std::string& sink : sample.sinks) outputs.push_back(sinks.add(sink));
   sinks.set_sinks(std::move(outputs));
   for (const auto& [name, entries] : sample.replicas) {
-    lanes::Replica& replica = replicas.emplace_back(lanes::Replica{name, {}});
+    engine::Replica& replica = replicas.emplace_back(engine::Replica{name, {}});
     for (const SampledType& type : sample.types) {
       if (std::ranges::count(type.reads, name) > 0)
         replica.readers.push_back(catalogue.find(type.name)->type->number);
     }
-    std::vector<lanes::ReplicaTable::Update> updates;
+    std::vector<engine::ReplicaTable::Update> updates;
     for (const auto& [id, json] : entries)
-      updates.push_back({std::make_shared<const lanes::ReplicaEntry>(id, json, ShardId{})});
+      updates.push_back({std::make_shared<const engine::ReplicaEntry>(id, json, ShardId{})});
     replica.table = replica.table.with(std::move(updates));
   }
 }
@@ -140,16 +140,16 @@ void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64
   durable_.begin(reminders_, journal::joined_record_bytes_max);
   durable_.rows().begin(rows_, journal::joined_record_bytes_max);
   durable_.set_kept_record();  // exempts tells from the limit of a shard's unacknowledged ones
-  turn_.emplace(lanes::Turn::Options{.sinks = &version_.sinks,
-                                     .catalogue = &version_.catalogue,
-                                     .record_bytes_max = version_.sample.emit_bytes_max,
-                                     .random_seed = lanes::hash_of(entity_.id) + number,
-                                     .replicas = &version_.replicas});
+  turn_.emplace(engine::Turn::Options{.sinks = &version_.sinks,
+                                      .catalogue = &version_.catalogue,
+                                      .record_bytes_max = version_.sample.emit_bytes_max,
+                                      .random_seed = engine::hash_of(entity_.id) + number,
+                                      .replicas = &version_.replicas});
   turn_->send_to(outputs_, settings_.is_durable ? &durable_ : nullptr);
   turn_->set_shard_count(settings_.shards);
-  turn_->begin_batch((version_.sample.unix_ms + static_cast<std::int64_t>(number)) * lanes::ns_per_ms, 0);
-  lanes::Input input{entity_.id, lanes::OwnCall{.event_time_ms = alarm_ms}};
-  if (record != nullptr) input.content = lanes::RecordView{record};
+  turn_->begin_batch((version_.sample.unix_ms + static_cast<std::int64_t>(number)) * engine::ns_per_ms, 0);
+  engine::Input input{entity_.id, engine::OwnCall{.event_time_ms = alarm_ms}};
+  if (record != nullptr) input.content = engine::RecordView{record};
   turn_->begin(ShardId{entity_.shard}, input);
   if (settings_.is_timed)
     turn_->set_timing(turn_->abi()->event_time_ms >= 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED);
@@ -163,7 +163,7 @@ shoal_status EntityRun::activate() {
   if (!is_active_ || !saved_) return status;
   status = type_.behaviour.load(slot_, saved_->version, to_bytes(std::string_view(saved_->bytes)));
   if (status == SHOAL_STATUS_OK) return status;
-  turn_->set_error(lanes::why_not_loaded(type_, saved_->version));
+  turn_->set_error(engine::why_not_loaded(type_, saved_->version));
   destroy();
   return status;
 }
@@ -178,8 +178,8 @@ std::optional<journal::ReadState> EntityRun::save() const {
 Result<Observation> EntityRun::load(const modules::EntityType& running) {
   begin(0, nullptr);
   if (entity_.has_state) saved_ = {entity_.id, 1, entity_.state_version, entity_.state};
-  if (saved_ && !(type_.behaviour.keeps_state() && lanes::try_load(*turn_, type_, *saved_))) {
-    SHOAL_TRY(converted, lanes::convert_state(*turn_, running, type_, *saved_));
+  if (saved_ && !(type_.behaviour.keeps_state() && engine::try_load(*turn_, type_, *saved_))) {
+    SHOAL_TRY(converted, engine::convert_state(*turn_, running, type_, *saved_));
     saved_ = std::move(converted);
   }
   begin(0, nullptr);
@@ -189,7 +189,7 @@ Result<Observation> EntityRun::load(const modules::EntityType& running) {
   Observation seen;
   observe_state(seen);
   observe_changes(turn_->changes(), seen);
-  if (entity_.alarm_ms >= 0) reminders_.apply(entity_.id, {lanes::alarm_name, entity_.alarm_ms, ""});
+  if (entity_.alarm_ms >= 0) reminders_.apply(entity_.id, {engine::alarm_name, entity_.alarm_ms, ""});
   for (const auto& [key, value] : entity_.rows) {
     if (const std::string why = why_unreadable(type_, key, value);
         !why.empty() && why_unreadable(running, key, value).empty())
@@ -223,7 +223,7 @@ std::string EntityRun::start_worker() {
 
 Result<Observation> EntityRun::revert(const modules::EntityType& running) {
   Observation seen;
-  for (const lanes::Row* row = rows_.seek(entity_.id, {}, SHOAL_SEEK_AT_OR_AFTER); row != nullptr;
+  for (const engine::Row* row = rows_.seek(entity_.id, {}, SHOAL_SEEK_AT_OR_AFTER); row != nullptr;
        row = rows_.seek(entity_.id, row->key(), SHOAL_SEEK_AFTER)) {
     const auto sampled =
         std::ranges::lower_bound(entity_.rows, row->key(), std::less<>(), &KeysAndValues::value_type::first);
@@ -236,8 +236,8 @@ Result<Observation> EntityRun::revert(const modules::EntityType& running) {
   const std::optional<journal::ReadState> state = is_active_ ? save() : saved_;
   if (!state) return error(ErrorCode::failed, "its state could not be saved");
   begin(0, nullptr);
-  SHOAL_TRY(reverted, lanes::convert_state(*turn_, type_, running, *state));
-  if (const Result<std::string> json = lanes::describe_state(*turn_, running, reverted))
+  SHOAL_TRY(reverted, engine::convert_state(*turn_, type_, running, *state));
+  if (const Result<std::string> json = engine::describe_state(*turn_, running, reverted))
     seen["reverted"].push_back({{"", as_json(json.value())}});
   return seen;
 }
@@ -279,14 +279,14 @@ void EntityRun::assign_time(shoal_record& record, const SampledRecord& sampled, 
   const modules::MessageType* message = type_.find_message(sampled.message);
   const modules::BoundedWriter why(modules::error_bytes_max);
   if (message == nullptr || !type_.behaviour.has_event_time(message->index) ||
-      type_.behaviour.event_time(message->index, lanes::message_body_of(record), record.event_time_ms,
+      type_.behaviour.event_time(message->index, engine::message_body_of(record), record.event_time_ms,
                                  nullptr, why.abi()) != SHOAL_STATUS_OK)
-    record.event_time_ms = lanes::no_event_time;
+    record.event_time_ms = engine::no_event_time;
   seen["event_time_ms"].push_back({{"", as_json(record.event_time_ms)}});
 }
 
 Observation EntityRun::receive(std::size_t index) {
-  const lanes::StoredRecord stored(entity_.records[index].bytes);
+  const engine::StoredRecord stored(entity_.records[index].bytes);
   shoal_record record = *stored.get();
   const modules::MessageType* message = type_.find_message(entity_.records[index].message);
   Observation seen;
@@ -295,14 +295,14 @@ Observation EntityRun::receive(std::size_t index) {
   if (!is_null(record.entity_id) && !is_null(record.value) && message != nullptr &&
       type_.behaviour.names_entity(message->index)) {
     modules::BoundedWriter id_or_error(modules::error_bytes_max);
-    type_.behaviour.entity_id(message->index, lanes::message_body_of(record), id_or_error.abi(),
+    type_.behaviour.entity_id(message->index, engine::message_body_of(record), id_or_error.abi(),
                               id_or_error.abi());
     seen["entity_id"].push_back({{"", as_text(id_or_error.text())}});
   }
   DeadLetterReason reason = admit(record, message);
   if (reason == DeadLetterReason::none) {
     shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();
-    if (is_active_) status = run_handler(lanes::message_body_of(record), *message);
+    if (is_active_) status = run_handler(engine::message_body_of(record), *message);
     reason = settle(status, seen);
   }
   end_turn(reason, seen);
@@ -348,18 +348,18 @@ void EntityRun::end_turn(DeadLetterReason reason, Observation& seen) {
 }
 
 void EntityRun::finish(Observation& seen) {
-  const lanes::EntityChanges& changes = turn_->changes();
+  const engine::EntityChanges& changes = turn_->changes();
   observe_state(seen);
   if (changes.stop_reason != 0 && !changes.erase) {
-    lanes::TurnWatch watch;
-    lanes::run_last_turn(type_, slot_, *turn_, changes.stop_reason, watch);
+    engine::TurnWatch watch;
+    engine::run_last_turn(type_, slot_, *turn_, changes.stop_reason, watch);
   }
   observe_changes(changes, seen);
   observe_outputs(seen);
   observe_log(seen);
   durable_.rows().keep();
   for (std::size_t index = 0; index < durable_.reminders(); ++index) {
-    if (durable_.reminder(index).name == lanes::alarm_name)
+    if (durable_.reminder(index).name == engine::alarm_name)
       reminders_.apply(entity_.id, durable_.reminder(index));
   }
   if (changes.stop_reason != 0 || changes.erase) destroy();
@@ -370,7 +370,7 @@ void EntityRun::finish(Observation& seen) {
 }
 
 void EntityRun::observe_state(Observation& seen) const {
-  if (const Result<std::string> json = lanes::describe_slot(type_, slot_)) {
+  if (const Result<std::string> json = engine::describe_slot(type_, slot_)) {
     seen["state"].push_back({{"", as_json(json.value())}});
   } else if (std::optional<journal::ReadState> state = save()) {
     seen["state"].push_back({{"", {std::move(state->bytes), unknown_codec}}});
@@ -379,23 +379,23 @@ void EntityRun::observe_state(Observation& seen) const {
 
 void EntityRun::observe_outputs(Observation& seen) {
   for (; !outputs_.records.empty(); outputs_.records.pop()) {
-    const lanes::OutboxRecord record = outputs_.records.front();
+    const engine::OutboxRecord record = outputs_.records.front();
     Effect emit{{"key", as_body(record.key, SHOAL_CODEC_BYTES)},
                 {"value", as_body(record.value)},
                 {"timestamp_ms", as_json(record.timestamp_ms)}};
     for (const shoal_header& header : record.headers) {
-      if (to_view(header.name) != lanes::emit_id_header)
+      if (to_view(header.name) != engine::emit_id_header)
         emit[fmt::format("header.{}", to_view(header.name))].bytes += to_view(header.value);
     }
     seen["emit." + version_.sinks[record.output]].push_back(std::move(emit));
   }
-  outputs_.outgoing.take_all([&](const lanes::Envelope& sent, const lanes::AskStart* ask) {
+  outputs_.outgoing.take_all([&](const engine::Envelope& sent, const engine::AskStart* ask) {
     if (!sent.is_message()) return;
     Effect effect{{"id", as_text(sent.id())}, {"body", as_body(sent.body(), sent.codec())}};
     if (sent.has_request_id()) effect["request_id"] = as_text(sent.request_id());
     if (sent.only_if_active()) effect["only_if_active"] = as_json(true);
     if (ask != nullptr) {
-      effect["timeout_ms"] = as_json(sent.deadline_ns() / lanes::ns_per_ms);
+      effect["timeout_ms"] = as_json(sent.deadline_ns() / engine::ns_per_ms);
       effect["continuation"] = as_json(ask->continuation_id);
       effect["payload"] = {std::string(ask->payload), unknown_codec};
     }
@@ -406,18 +406,18 @@ void EntityRun::observe_outputs(Observation& seen) {
 }
 
 void EntityRun::observe_log(Observation& seen) const {
-  for (const lanes::DurableTurn::Event& event : durable_.events()) {
+  for (const engine::DurableTurn::Event& event : durable_.events()) {
     const shoal_event_type& declared = type_.behaviour.event(event.index);
     seen[fmt::format("event.{}", declared.name)].push_back(
         {{"", {std::string(durable_.bytes_of(event)), declared.codec}}});
   }
   for (std::size_t index = 0; index < durable_.reminders(); ++index) {
-    const lanes::ReminderChange change = durable_.reminder(index);
-    if (change.name == lanes::alarm_name) {
+    const engine::ReminderChange change = durable_.reminder(index);
+    if (change.name == engine::alarm_name) {
       seen["alarm_ms"].push_back({{"", as_json(change.due_ms)}});
       continue;
     }
-    const auto content = lanes::read_content(change.content).value_or(lanes::ReminderContent{});
+    const auto content = engine::read_content(change.content).value_or(engine::ReminderContent{});
     seen["reminder"].push_back({{"name", as_text(change.name)},
                                 {"due_ms", as_json(change.due_ms)},
                                 {"interval_ms", as_json(content.interval_ms)},

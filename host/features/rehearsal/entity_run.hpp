@@ -26,9 +26,9 @@ struct Version {
 
   const Sample& sample;
   const modules::Registry::Types types;
-  lanes::Catalogue catalogue;
-  lanes::SinkNames sinks;
-  lanes::Replicas replicas;
+  engine::Catalogue catalogue;
+  engine::SinkNames sinks;
+  engine::Replicas replicas;
 };
 
 class EntityRun {
@@ -56,16 +56,16 @@ class EntityRun {
   Result<Observation> revert(const modules::EntityType& running);
 
  private:
-  void begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms = lanes::no_event_time);
+  void begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms = engine::no_event_time);
   void assign_time(shoal_record& record, const SampledRecord& sampled, Observation& seen) const;
   shoal_status activate();
   void destroy();
   std::optional<journal::ReadState> save() const;
-  lanes::DeadLetterReason admit(const shoal_record& record, const modules::MessageType* message);
+  engine::DeadLetterReason admit(const shoal_record& record, const modules::MessageType* message);
   shoal_status run_handler(shoal_bytes body, const modules::MessageType& message);
   shoal_status save_after(shoal_status status);
-  lanes::DeadLetterReason settle(shoal_status status, Observation& seen);
-  void end_turn(lanes::DeadLetterReason reason, Observation& seen);
+  engine::DeadLetterReason settle(shoal_status status, Observation& seen);
+  void end_turn(engine::DeadLetterReason reason, Observation& seen);
   void finish(Observation& seen);
   void observe_state(Observation& seen) const;
   void observe_outputs(Observation& seen);
@@ -78,11 +78,11 @@ class EntityRun {
   void* const slot_;
   bool is_active_ = false;
   std::optional<journal::ReadState> saved_;  // what the next activation loads
-  lanes::Rows rows_;
-  lanes::Reminders reminders_;  // only the alarm
-  lanes::Outputs outputs_;
-  lanes::DurableTurn durable_;
-  std::optional<lanes::Turn> turn_;
+  engine::Rows rows_;
+  engine::Reminders reminders_;  // only the alarm
+  engine::Outputs outputs_;
+  engine::DurableTurn durable_;
+  std::optional<engine::Turn> turn_;
 };
 
 }  // namespace shoal::rehearsal

@@ -20,7 +20,7 @@ struct SampledRecord {
 
   std::string message;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string bytes;  // see lanes::StoredRecord
+  std::string bytes;  // see engine::StoredRecord
   bool has_time_in_message = false;
 };
 

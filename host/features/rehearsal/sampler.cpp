@@ -59,7 +59,7 @@ Result<void> sample_host(const HostParts& host, const std::vector<std::string>& 
       type.codecs.emplace_back(message.name, message.codec);
   }
   const auto replicas = host.replicas->snapshot();
-  for (const lanes::Replica& replica : *replicas) {
+  for (const engine::Replica& replica : *replicas) {
     const auto reads_it = [&](const std::string& reader) {
       return std::ranges::count(settings_of(*config, reader).reads, replica.type) > 0;
     };
@@ -72,18 +72,18 @@ Result<void> sample_host(const HostParts& host, const std::vector<std::string>& 
     bytes_max -= bytes;
     KeysAndValues& entries = sample.replicas.emplace_back(replica.type, KeysAndValues()).second;
     replica.table.for_each(
-        [&](const lanes::SharedEntry& entry) { entries.emplace_back(entry->id, entry->json); });
+        [&](const engine::SharedEntry& entry) { entries.emplace_back(entry->id, entry->json); });
   }
   return success();
 }
 
 // `read` may still run after a failure, and so must own what it uses.
 template <class T>
-Result<T> Sampler::on_lane(lanes::Lane& lane, std::function<T(lanes::Lane&)> read) const {
+Result<T> Sampler::on_lane(engine::Lane& lane, std::function<T(engine::Lane&)> read) const {
   const auto promise = std::make_shared<std::promise<T>>();
   std::future<T> answer = promise->get_future();
-  lane.put([promise, read = std::move(read)](lanes::Lane& self) {
-    if (self.step() == lanes::LaneStep::runs) promise->set_value(read(self));
+  lane.put([promise, read = std::move(read)](engine::Lane& self) {
+    if (self.step() == engine::LaneStep::runs) promise->set_value(read(self));
   });
   for (auto polls = lane_timeout / cancel_poll_interval; polls > 0 && !progress_.is_cancelled(); --polls) {
     if (answer.wait_for(cancel_poll_interval) == std::future_status::ready) return answer.get();
@@ -99,8 +99,8 @@ Result<void> Sampler::list_shard(ShardId shard) {
   if (!type_.placement->has_lane(shard)) return success();
   const std::size_t quota =
       std::max(1U, (request_.entities + type_.shard_count - 1 - shard.value) / type_.shard_count);
-  const auto list = [type = type_.number, shard, quota](lanes::Lane& lane) -> std::optional<ShardSample> {
-    lanes::Shard* found = lane.find_shard(type, shard);
+  const auto list = [type = type_.number, shard, quota](engine::Lane& lane) -> std::optional<ShardSample> {
+    engine::Shard* found = lane.find_shard(type, shard);
     if (found == nullptr) return std::nullopt;
     if (!found->is_open() || found->is_closing()) return ShardSample{};
     ShardSample listed{quota, std::string(found->worker() == nullptr ? "" : found->worker()->id())};
@@ -148,7 +148,7 @@ void Sampler::add_record(ShardSample& shard, std::string_view key, TimedRecord a
 }
 
 // If the source lags, the scan extends as far beyond its position as it begins before it.
-Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source& source) {
+Result<void> Sampler::scan_source(engine::SourceIndex index, const config::Source& source) {
   struct Scan {
     ShardSample* shard;
     std::int64_t records_left;
@@ -158,12 +158,12 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
   std::vector<kafka::ScanStart> starts;
   std::vector<Scan> scans;
   for (std::uint32_t lane = 0; lane < host_.lanes->count(); ++lane) {
-    const auto inspect = [index](lanes::Lane& self) {
-      return self.part<lanes::SourceCommands>().inspect(index);
+    const auto inspect = [index](engine::Lane& self) {
+      return self.part<engine::SourceCommands>().inspect(index);
     };
     SHOAL_TRY(partitions,
-              on_lane<std::vector<lanes::PartitionState>>(host_.lanes->lane(LaneIndex{lane}), inspect));
-    for (const lanes::PartitionState& one : partitions) {
+              on_lane<std::vector<engine::PartitionState>>(host_.lanes->lane(LaneIndex{lane}), inspect));
+    for (const engine::PartitionState& one : partitions) {
       const auto shard = shards_.find(one.shard);
       if (shard == shards_.end()) continue;
       const auto window = static_cast<std::int64_t>(shard->second.quota * request_.records * scan_factor);
@@ -186,15 +186,15 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
     const modules::MessageType* message = preparer.message_of(record);
     if (!refused) {
       failure = refused.error();
-    } else if (refused.value() != lanes::DeadLetterReason::none) {
+    } else if (refused.value() != engine::DeadLetterReason::none) {
       note("records that their source cannot convert were skipped");
     } else if (ShardSample* home = home_of(record, *scan.shard); home != nullptr && message != nullptr) {
       TimedRecord timed{scan.timestamp_ms, {message->name, message->codec, ""}};
       timed.record.has_time_in_message = source.time.kind == config::RecordTime::message;
-      lanes::put_stored_record(timed.record.bytes, record);
-      add_record(*home, to_view(lanes::entity_id_of(record)), std::move(timed));
+      engine::put_stored_record(timed.record.bytes, record);
+      add_record(*home, to_view(engine::entity_id_of(record)), std::move(timed));
     }
-    scan.bytes += lanes::stored_record_bytes(record);
+    scan.bytes += engine::stored_record_bytes(record);
     const bool has_more = --scan.records_left > 0 && scan.bytes < scanned_bytes_max / scans.size();
     return has_more && !progress_.is_cancelled() ? kafka::ScanStep::next : kafka::ScanStep::stop;
   };
@@ -207,7 +207,7 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
 
 // Returns null if the record's entity is not on this host. `reader` is the shard of the record's partition.
 Sampler::ShardSample* Sampler::home_of(const shoal_record& record, ShardSample& reader) {
-  const shoal_bytes id = lanes::entity_id_of(record);
+  const shoal_bytes id = engine::entity_id_of(record);
   if (!reader.worker.empty() || id.size == 0) return &reader;
   const auto home = shards_.find(type_.placement->home(id));
   return home == shards_.end() ? nullptr : &home->second;
@@ -217,10 +217,10 @@ Sampler::ShardSample* Sampler::home_of(const shoal_record& record, ShardSample& 
 Result<bool> Sampler::copy_state(const ShardSample& shard, SampledEntity& entity) {
   if (entity.id.empty()) return true;
   const ShardId number{entity.shard};
-  const auto read = [type = type_.number, number, id = entity.id](lanes::Lane& lane) {
-    return lanes::copy_entity(lane.core().ctx, lane.find_shard(type, number), id, entity_bytes_max);
+  const auto read = [type = type_.number, number, id = entity.id](engine::Lane& lane) {
+    return engine::copy_entity(lane.core().ctx, lane.find_shard(type, number), id, entity_bytes_max);
   };
-  SHOAL_TRY(copy, on_lane<std::optional<lanes::EntityCopy>>(host_.lanes->lane(type_, number), read));
+  SHOAL_TRY(copy, on_lane<std::optional<engine::EntityCopy>>(host_.lanes->lane(type_, number), read));
   if (!copy) {
     note("entities that are parked, moving, or larger than 1 MiB with their rows were skipped");
     return false;
@@ -245,7 +245,7 @@ Result<void> Sampler::add_to(Sample& sample) {
   progress_.report({.types = {{type_.name}}});
   for (std::uint32_t shard = 0; shard < type_.shard_count; ++shard) SHOAL_TRYV(list_shard(ShardId{shard}));
   if (host_.sources != nullptr && request_.records > 0) {
-    for (const lanes::SourceIndex index : host_.sources->indexes()) {
+    for (const engine::SourceIndex index : host_.sources->indexes()) {
       const auto source = host_.sources->settings_of(index);
       if (source != nullptr && source->type == type_.name) SHOAL_TRYV(scan_source(index, *source));
     }

@@ -23,11 +23,11 @@ namespace shoal::rehearsal {
 
 struct HostParts {
   const config::CurrentConfig* config = nullptr;
-  lanes::LaneGroup* lanes = nullptr;
-  const lanes::TypeDirectory* types = nullptr;
+  engine::LaneGroup* lanes = nullptr;
+  const engine::TypeDirectory* types = nullptr;
   const sources::SourceController* sources = nullptr;  // null without Kafka
   journal::StateStore* store = nullptr;                // null if states stay in memory
-  const lanes::ReplicaBoard* replicas = nullptr;
+  const engine::ReplicaBoard* replicas = nullptr;
   sources::ViewOfSharding sharding{};  // empty on a standalone host
 };
 
@@ -39,7 +39,7 @@ Result<void> sample_host(const HostParts& host, const std::vector<std::string>& 
 class Sampler {
  public:
   // The states and records of the type take at most `bytes_max`. All arguments must outlive this object.
-  Sampler(const HostParts& host, const lanes::OpenType& type, const management::RehearseModule& request,
+  Sampler(const HostParts& host, const engine::OpenType& type, const management::RehearseModule& request,
           std::size_t bytes_max, const Progress& progress)
       : host_(host), type_(type), request_(request), bytes_max_(bytes_max), progress_(progress) {}
 
@@ -60,16 +60,16 @@ class Sampler {
   };
 
   template <class T>
-  Result<T> on_lane(lanes::Lane& lane, std::function<T(lanes::Lane&)> read) const;
+  Result<T> on_lane(engine::Lane& lane, std::function<T(engine::Lane&)> read) const;
   Result<void> list_shard(ShardId shard);
-  Result<void> scan_source(lanes::SourceIndex index, const config::Source& source);
+  Result<void> scan_source(engine::SourceIndex index, const config::Source& source);
   ShardSample* home_of(const shoal_record& record, ShardSample& reader);
   void add_record(ShardSample& shard, std::string_view key, TimedRecord added);
   Result<bool> copy_state(const ShardSample& shard, SampledEntity& entity);
   void note(std::string_view text) const;
 
   const HostParts& host_;
-  const lanes::OpenType& type_;
+  const engine::OpenType& type_;
   const management::RehearseModule& request_;
   const std::size_t bytes_max_;
   const Progress& progress_;

@@ -20,14 +20,14 @@ namespace shoal::control {
 
 namespace {
 
-using BlockageKind = lanes::BlockageName::Kind;
+using BlockageKind = engine::BlockageName::Kind;
 
 constexpr std::size_t skip_command_bytes_max = 1'000;
 
 // Relates a kind of health issue to the blockages that its command skips.
 struct SkipAdvice {
   std::string_view code;
-  lanes::EnumSet<BlockageKind> kinds;
+  engine::EnumSet<BlockageKind> kinds;
   bool is_added = false;         // nothing else reports this issue
   bool is_of_old_tells = false;  // only for a stash that has held tells for node.progress_warning
 };
@@ -46,7 +46,7 @@ constexpr SkipAdvice skip_advice[] = {
     {.code = "tells_stashed", .kinds = {BlockageKind::stash}, .is_added = true, .is_of_old_tells = true},
 };
 
-std::string effect_of_skipping(const lanes::BlockageName& name) {
+std::string effect_of_skipping(const engine::BlockageName& name) {
   const std::string entity = management::percent_encode(name.subject);
   switch (name.kind) {
     case BlockageKind::emits:
@@ -89,7 +89,7 @@ std::string loss_by_skipping(const LetterParts& parts, const std::string& type, 
 }
 
 // A partition's slash is left readable.
-std::string encoded_name(const lanes::BlockageName& name) {
+std::string encoded_name(const engine::BlockageName& name) {
   std::string text = management::percent_encode(text_of(name));
   for (std::size_t at = text.find("%2F"); at != std::string::npos; at = text.find("%2F", at))
     text.replace(at, 3, "/");
@@ -97,7 +97,7 @@ std::string encoded_name(const lanes::BlockageName& name) {
 }
 
 management::Blockage api_blockage(const LetterParts& parts, const std::string& type,
-                                  const lanes::BlockageName& name, const std::string& text) {
+                                  const engine::BlockageName& name, const std::string& text) {
   const std::string host = parts.config->get()->node.name;
   return {.id = text + "@" + host,
           .name = text,
@@ -105,11 +105,11 @@ management::Blockage api_blockage(const LetterParts& parts, const std::string& t
           .effect = effect_of_skipping(name) + loss_by_skipping(parts, type, name.kind)};
 }
 
-Result<std::vector<lanes::BlockageName>> parse_blockage_names(const lanes::OpenType& type,
-                                                              const management::Skip& request) {
-  std::vector<lanes::BlockageName> names;
+Result<std::vector<engine::BlockageName>> parse_blockage_names(const engine::OpenType& type,
+                                                               const management::Skip& request) {
+  std::vector<engine::BlockageName> names;
   for (const std::string& text : request.names) {
-    const auto name = lanes::parse_blockage_name(management::percent_decode(text).value_or(""));
+    const auto name = engine::parse_blockage_name(management::percent_decode(text).value_or(""));
     if (!name || name->shard.value >= type.placement->shard_count()) {
       return error(ErrorCode::not_found,
                    "'{}' is not the name of a blockage of type {}: 'shoal skip {}' lists them", text,
@@ -122,7 +122,7 @@ Result<std::vector<lanes::BlockageName>> parse_blockage_names(const lanes::OpenT
 
 // Collects the lanes' results for the names of one request.
 struct SkipResults {
-  void add(management::Blockage one, const std::optional<lanes::SkipProgress>& progress) {
+  void add(management::Blockage one, const std::optional<engine::SkipProgress>& progress) {
     const std::lock_guard lock(mutex);
     if (progress) {
       if (progress->remaining > 0) one.cause = progress->cause;
@@ -141,10 +141,10 @@ struct SkipResults {
 };
 
 // An entity's input needs a decision of its own, so a command names only one entity.
-void set_skip_command(const std::string& type, const std::vector<lanes::Blockage>& blockages,
+void set_skip_command(const std::string& type, const std::vector<engine::Blockage>& blockages,
                       management::HealthIssue& issue) {
   std::string names;
-  for (const lanes::Blockage& one : blockages) {
+  for (const engine::Blockage& one : blockages) {
     if (!issue.shards.empty() && std::ranges::count(issue.shards, one.name.shard.value) == 0) continue;
     // The last entity is also the one that `turns_retried` quotes.
     if (one.name.kind == BlockageKind::turn || one.name.kind == BlockageKind::stash) names.clear();
@@ -157,11 +157,12 @@ void serve_blockages(const HostParts& host, const LetterParts& parts, const mana
                      management::Callback<std::vector<management::Blockage>> done) {
   const auto open = host.shards.find_open(request.type);
   if (!open) return done(open.error());
-  const lanes::OpenType& type = *open.value();
+  const engine::OpenType& type = *open.value();
   if (request.names.empty()) {
-    const auto list = [number = type.number, name = type.name, parts](lanes::Lane& lane) {
+    const auto list = [number = type.number, name = type.name, parts](engine::Lane& lane) {
       std::vector<management::Blockage> all;
-      for (const lanes::Blockage& one : lane.part<lanes::SkipRun>().find(number, lanes::BlockageSearch::all))
+      for (const engine::Blockage& one :
+           lane.part<engine::SkipRun>().find(number, engine::BlockageSearch::all))
         all.emplace_back(api_blockage(parts, name, one.name, encoded_name(one.name))).cause = one.cause;
       return all;
     };
@@ -173,12 +174,14 @@ void serve_blockages(const HostParts& host, const LetterParts& parts, const mana
   results->outstanding = request.names.size();
   results->done = std::move(done);
   for (std::size_t index = 0; index < request.names.size(); ++index) {
-    const lanes::BlockageName& name = names.value()[index];
+    const engine::BlockageName& name = names.value()[index];
     const auto add = [results, one = api_blockage(parts, type.name, name, request.names[index])](
-                         const std::optional<lanes::SkipProgress>& progress) { results->add(one, progress); };
+                         const std::optional<engine::SkipProgress>& progress) {
+      results->add(one, progress);
+    };
     parts.lanes->lane(type, name.shard)
-        .put([number = type.number, name, add, applies = request.applies](lanes::Lane& lane) {
-          const auto& skips = lane.part<lanes::SkipRun>();
+        .put([number = type.number, name, add, applies = request.applies](engine::Lane& lane) {
+          const auto& skips = lane.part<engine::SkipRun>();
           applies ? skips.skip(number, name, add) : add(skips.inspect(number, name));
         });
   }
@@ -186,14 +189,14 @@ void serve_blockages(const HostParts& host, const LetterParts& parts, const mana
 
 // Gives each issue about one of the type's blockages the command that skips it, and adds the issues that only
 // blockages cause.
-void add_skip_commands(const lanes::OpenType& type, std::int64_t old_before_ms,
+void add_skip_commands(const engine::OpenType& type, std::int64_t old_before_ms,
                        std::vector<management::HealthIssue>& issues) {
-  std::vector<lanes::Blockage> all;
+  std::vector<engine::Blockage> all;
   for (const auto& counters : type.counters)
     std::ranges::move(counters->blockages.all(), std::back_inserter(all));
   for (const SkipAdvice& advice : skip_advice) {
-    std::vector<lanes::Blockage> own;
-    std::ranges::copy_if(all, std::back_inserter(own), [&](const lanes::Blockage& one) {
+    std::vector<engine::Blockage> own;
+    std::ranges::copy_if(all, std::back_inserter(own), [&](const engine::Blockage& one) {
       const bool is_old = one.tells_since_ms != 0 && one.tells_since_ms < old_before_ms;
       return advice.kinds.has(one.name.kind) && (is_old || !advice.is_of_old_tells);
     });
@@ -203,7 +206,7 @@ void add_skip_commands(const lanes::OpenType& type, std::int64_t old_before_ms,
           .code = std::string(advice.code),
           .cause = fmt::format("shard {}: {}", own.front().name.shard.value, own.front().cause),
           .type = type.name};
-      for (const lanes::Blockage& one : own) added.shards.push_back(one.name.shard.value);
+      for (const engine::Blockage& one : own) added.shards.push_back(one.name.shard.value);
       issues.push_back(std::move(added));
     }
     for (management::HealthIssue& issue : issues) {

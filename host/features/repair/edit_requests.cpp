@@ -17,15 +17,15 @@ void route_edits(const HostParts& host, management::EditBatch batch,
                  management::Callback<management::EditOutcomes> done) {
   const auto open = host.shards.find_open(batch.type);
   if (!open) return done(open.error());
-  const lanes::OpenType& type = *open.value();
+  const engine::OpenType& type = *open.value();
   const auto locate = [&](const management::Edit& edit) -> Result<ShardId> {
     SHOAL_TRYV(check_entity_id(edit.id, type.name, *type.placement));
     return type.placement->home(to_bytes(edit.id));
   };
-  const auto send = [&](ShardId number, management::EditBatch part, const lanes::OnEdited& edited) {
+  const auto send = [&](ShardId number, management::EditBatch part, const engine::OnEdited& edited) {
     host.lanes.on_shard(type, number, edited,
-                        [part = std::move(part), edited](lanes::Lane& lane, lanes::Shard* shard) {
-                          lanes::edit_entities(lane.core().ctx, lane.core().outflow, shard, part, edited);
+                        [part = std::move(part), edited](engine::Lane& lane, engine::Shard* shard) {
+                          engine::edit_entities(lane.core().ctx, lane.core().outflow, shard, part, edited);
                         });
   };
   management::scatter_edits<ShardId>(std::move(batch), locate, send, std::move(done));
@@ -34,8 +34,8 @@ void route_edits(const HostParts& host, management::EditBatch batch,
 void erase_entity(const HostParts& host, const management::EntityPath& entity,
                   const management::Responder<management::Nothing>& respond) {
   const management::Callback<void> done = respond.acknowledge();
-  host.on_entity(entity, done, [id = entity.id, done](lanes::Lane& lane, lanes::Shard* shard) {
-    lanes::erase_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
+  host.on_entity(entity, done, [id = entity.id, done](engine::Lane& lane, engine::Shard* shard) {
+    engine::erase_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
   });
 }
 

@@ -19,7 +19,7 @@ namespace {
 // Knows which collections the loaded versions of a type declare. A version without shapes may have any.
 class DeclaredCollections {
  public:
-  explicit DeclaredCollections(const lanes::OpenType& type) : type_(type.name) {
+  explicit DeclaredCollections(const engine::OpenType& type) : type_(type.name) {
     const auto rollout = type.rollout->current();
     may_have_any_ = rollout->old_type == nullptr;
     for (const auto& version : {rollout->old_type, rollout->second()}) {
@@ -72,7 +72,7 @@ class OrphanMonitor {
  private:
   struct Count {
     std::string type;
-    lanes::Rows::Collection rows;
+    engine::Rows::Collection rows;
   };
   using Counts = std::map<std::string, std::map<std::string, std::size_t>>;  // by type and collection
   struct Census {
@@ -82,11 +82,11 @@ class OrphanMonitor {
     HostHealth::Issues warnings;
   };
 
-  static std::vector<Count> count_rows(lanes::Lane& lane) {
+  static std::vector<Count> count_rows(engine::Lane& lane) {
     std::vector<Count> counts;
-    lane.core().ctx.shards.for_each([&](lanes::Shard& shard) {
+    lane.core().ctx.shards.for_each([&](engine::Shard& shard) {
       if (!shard.is_durable() || !shard.is_open()) return;
-      for (const lanes::Rows::Collection& rows : shard.journal()->rows().collections()) {
+      for (const engine::Rows::Collection& rows : shard.journal()->rows().collections()) {
         if (rows.count > 0) counts.push_back({shard.type().name, rows});
       }
     });
@@ -131,8 +131,8 @@ Result<management::DroppingRows> drop_rows(const HostParts& host, const manageme
     }
     spdlog::info("type {}: deleting the rows of the collection '{}'", request.type, request.collection);
     host.lanes.on_each_lane(
-        [number = type->number, collection = request.collection, rollout](lanes::Lane& lane) {
-          lane.part<lanes::RowDrops>().add(number, collection, rollout);
+        [number = type->number, collection = request.collection, rollout](engine::Lane& lane) {
+          lane.part<engine::RowDrops>().add(number, collection, rollout);
         });
   }
   return management::DroppingRows{request.type};

@@ -20,17 +20,17 @@ using Acknowledge = management::Responder<management::Nothing>;
 
 // Returns the entities that have failed too often, have crashed a host, are parked by an operator or the
 // configuration, or could not be recovered from the log.
-std::vector<ParkedEntity> read_parked(lanes::Lane& lane, lanes::TypeNumber type,
-                                      const lanes::Placement& placement, std::size_t limit) {
-  const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
+std::vector<ParkedEntity> read_parked(engine::Lane& lane, engine::TypeNumber type,
+                                      const engine::Placement& placement, std::size_t limit) {
+  const std::int64_t epoch_ms = (engine::wall_clock_ns() - engine::steady_ns()) / engine::ns_per_ms;
   std::vector<ParkedEntity> parked;
-  const auto add = [&](std::string_view id, const lanes::FailureBudget::Parked& entity) {
+  const auto add = [&](std::string_view id, const engine::FailureBudget::Parked& entity) {
     parked.push_back({std::string(id), epoch_ms + entity.since_ms, entity.failures, entity.reason});
     return parked.size() < limit;
   };
   lane.find_memory(type)->failures.list_parked("", add);
   for (std::uint32_t index = 0; index < placement.shard_count(); ++index) {
-    const lanes::Shard* shard = lane.find_shard(type, ShardId{index});
+    const engine::Shard* shard = lane.find_shard(type, ShardId{index});
     if (shard == nullptr) continue;
     for (const auto& [id, entity] : shard->guard().parked())
       parked.push_back({id, entity.unix_ms, entity.crashes, entity.reason});
@@ -40,7 +40,7 @@ std::vector<ParkedEntity> read_parked(lanes::Lane& lane, lanes::TypeNumber type,
     if (shard->guard().configured() == nullptr) continue;
     for (const std::string& id : *shard->guard().configured()) {
       if (placement.home(to_bytes(id)) == shard->id() && !shard->guard().parked().contains(id))
-        parked.push_back({id, 0, 0, std::string(lanes::why_parked_by_configuration)});
+        parked.push_back({id, 0, 0, std::string(engine::why_parked_by_configuration)});
     }
   }
   return parked;
@@ -51,7 +51,7 @@ void list_parked(const HostParts& host, const std::string& name, std::size_t lim
   const auto open = host.shards.find_open(name);
   if (!open) return done(open.error());
   host.lanes.gather<ParkedEntity>(
-      [type = open.value(), limit](lanes::Lane& lane) {
+      [type = open.value(), limit](engine::Lane& lane) {
         return read_parked(lane, type->number, *type->placement, limit);
       },
       [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
@@ -63,22 +63,22 @@ void list_parked(const HostParts& host, const std::string& name, std::size_t lim
 
 void park_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
   const Callback<void> done = respond.acknowledge();
-  host.on_entity(entity, done, [id = entity.id, done](lanes::Lane&, lanes::Shard* home) {
+  host.on_entity(entity, done, [id = entity.id, done](engine::Lane&, engine::Shard* home) {
     if (home == nullptr || home->is_closing())
       return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-    done(home->park(id, lanes::wall_clock_ns() / lanes::ns_per_ms));
+    done(home->park(id, engine::wall_clock_ns() / engine::ns_per_ms));
   });
 }
 
 // Fails with `not_found` if the entity is not parked, and with `refused` if the entity could not be recovered
 // from its log and a retry would not help, or if the configuration parks it.
-Result<void> unpark_on(lanes::Lane& lane, const lanes::Shard* home, const lanes::OpenType& type,
+Result<void> unpark_on(engine::Lane& lane, const engine::Shard* home, const engine::OpenType& type,
                        const std::string& id) {
   if (home != nullptr && home->guard().is_configured(id))
-    return error(ErrorCode::refused, std::string(lanes::why_parked_by_configuration));
+    return error(ErrorCode::refused, std::string(engine::why_parked_by_configuration));
   if (home != nullptr && home->guard().is_parked(id)) {
     home->guard().unpark(id);
-    lane.options().crashes->change([&](lanes::CrashList& crashes) { crashes.unpark(type.number, id); });
+    lane.options().crashes->change([&](engine::CrashList& crashes) { crashes.unpark(type.number, id); });
     lane.find_memory(type.number)->unpark(id);
     return success();
   }
@@ -95,21 +95,21 @@ void unpark_entity(const HostParts& host, const management::EntityPath& entity, 
   const Callback<void> done = respond.acknowledge();
   host.lanes.on_shard(
       *found.value().type, found.value().shard, done,
-      [type = found.value().type, id = entity.id, done](lanes::Lane& lane, const lanes::Shard* home) {
+      [type = found.value().type, id = entity.id, done](engine::Lane& lane, const engine::Shard* home) {
         done(unpark_on(lane, home, *type, id));
       });
 }
 
-Result<management::ResumedType> resume_type(const HostParts& host, lanes::CrashBoard& board,
+Result<management::ResumedType> resume_type(const HostParts& host, engine::CrashBoard& board,
                                             const management::ResumeType& request) {
-  using Resume = lanes::CircuitBreaker::Resume;
+  using Resume = engine::CircuitBreaker::Resume;
   const auto known = host.types.known(request.type);
   if (!known) return host.shards.why_not_open(request.type);
-  const lanes::TypeNumber type = known->type->number;
-  board.change([type](lanes::CrashList& crashes) { crashes.resume(type); });
+  const engine::TypeNumber type = known->type->number;
+  board.change([type](engine::CrashList& crashes) { crashes.resume(type); });
   const Resume how = request.keep_rejecting ? Resume::keep_rejecting : Resume::armed;
-  host.lanes.on_each_lane([type, how](lanes::Lane& lane) {
-    lane.for_each_shard(type, [how](const lanes::Shard& shard) { shard.breaker().resume(how); });
+  host.lanes.on_each_lane([type, how](engine::Lane& lane) {
+    lane.for_each_shard(type, [how](const engine::Shard& shard) { shard.breaker().resume(how); });
   });
   spdlog::info("type {} is resumed: its circuit breakers are closed, and its crashes no longer suspend it",
                request.type);
@@ -124,7 +124,7 @@ void add_parking(HostParts& host) {
   host.routes.add(management::endpoints::unpark_entity, std::bind_front(unpark_entity, std::cref(host)));
 }
 
-void add_resume(HostParts& host, lanes::CrashBoard& crashes) {
+void add_resume(HostParts& host, engine::CrashBoard& crashes) {
   host.routes.begin_section(management::Section::types);
   host.routes.add(management::endpoints::resume_type,
                   std::bind_front(resume_type, std::cref(host), std::ref(crashes)));

@@ -34,17 +34,17 @@ struct PipelineStep {
     return success();
   }
 
-  Result<void> run(const lanes::OpenType& type, management::ResetType& outcome) const {
+  Result<void> run(const engine::OpenType& type, management::ResetType& outcome) const {
     if (type.definition != config->definition_of(type.name))
       return error(ErrorCode::unavailable, "type {} is being reopened: see 'shoal app show'", type.name);
     outcome.shard_count = type.shard_count;
-    const auto list = [number = type.number](lanes::Lane& lane) {
-      return lane.part<lanes::SourceCommands>().epochs(number);
+    const auto list = [number = type.number](engine::Lane& lane) {
+      return lane.part<engine::SourceCommands>().epochs(number);
     };
-    SHOAL_TRY(shards, await_lanes<std::vector<lanes::ShardEpoch>>(is_stopping, [&](auto done) {
-                parts.lanes->gather<lanes::ShardEpoch>(list, std::move(done));
+    SHOAL_TRY(shards, await_lanes<std::vector<engine::ShardEpoch>>(is_stopping, [&](auto done) {
+                parts.lanes->gather<engine::ShardEpoch>(list, std::move(done));
               }));
-    for (const lanes::ShardEpoch& one : shards) {
+    for (const engine::ShardEpoch& one : shards) {
       if (const auto done = run(type, one); !done)
         return error(ErrorCode::unavailable, "type {} shard {}: {}", type.name, one.shard.value,
                      done.error().message);
@@ -56,7 +56,7 @@ struct PipelineStep {
     return success();
   }
 
-  Result<void> run(const lanes::OpenType& type, const lanes::ShardEpoch& one) const {
+  Result<void> run(const engine::OpenType& type, const engine::ShardEpoch& one) const {
     if (request.step == ResetStep::inspect) return success();
     if (request.step == ResetStep::begin) return set_epoch(type, one.shard, request.epoch);
     if (request.step == ResetStep::finish) return set_epoch(type, one.shard, request.epoch + 1);
@@ -66,20 +66,20 @@ struct PipelineStep {
     return drain(type, one.shard);
   }
 
-  Result<void> set_epoch(const lanes::OpenType& type, ShardId shard, std::uint64_t epoch) const {
+  Result<void> set_epoch(const engine::OpenType& type, ShardId shard, std::uint64_t epoch) const {
     return await_lanes<void>(is_stopping, [&](auto done) {
-      parts.lanes->lane(type, shard).put([number = type.number, shard, epoch, done](lanes::Lane& lane) {
-        lane.part<lanes::SourceCommands>().set_epoch(number, {shard, epoch}, done);
+      parts.lanes->lane(type, shard).put([number = type.number, shard, epoch, done](engine::Lane& lane) {
+        lane.part<engine::SourceCommands>().set_epoch(number, {shard, epoch}, done);
       });
     });
   }
 
-  Result<void> drain(const lanes::OpenType& type, ShardId shard) const {
+  Result<void> drain(const engine::OpenType& type, ShardId shard) const {
     const auto until = std::chrono::steady_clock::now() + seek_step_timeout;
     for (;;) {
       Result<void> drained = await_lanes<void>(is_stopping, [&](auto done) {
-        parts.lanes->lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
-          lane.part<lanes::SourceCommands>().confirm_drained(number, shard, done);
+        parts.lanes->lane(type, shard).put([number = type.number, shard, done](engine::Lane& lane) {
+          lane.part<engine::SourceCommands>().confirm_drained(number, shard, done);
         });
       });
       if (drained || is_stopping || std::chrono::steady_clock::now() >= until) return drained;

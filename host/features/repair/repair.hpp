@@ -14,7 +14,7 @@ void add_parking(HostParts& host);
 // Changes and erases entities.
 void add_edits(HostParts& host, const management::DescribeType& describe_type);
 // Closes a type's circuit breakers on this host, and ends its suspension after repeated crashes.
-void add_resume(HostParts& host, lanes::CrashBoard& crashes);
+void add_resume(HostParts& host, engine::CrashBoard& crashes);
 // Reports and deletes the rows of collections that a module no longer declares.
 void add_orphaned_rows(HostParts& host);
 // Lists and skips blockages (see host/features/repair/skipping.md). It gives the issues about them the

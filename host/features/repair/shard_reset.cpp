@@ -14,23 +14,23 @@ namespace {
 constexpr std::size_t erased_at_once = 1'000;
 
 // All callbacks run on the shard's lane. Requires: `ids` is not empty.
-Result<void> erase_batch(lanes::LaneGroup& group, const lanes::OpenType& type, ShardId shard,
+Result<void> erase_batch(engine::LaneGroup& group, const engine::OpenType& type, ShardId shard,
                          const std::atomic<bool>& is_stopping, std::vector<std::string> ids) {
   struct Progress {
     std::size_t outstanding = 0;
     Result<void> result = success();
   };
   return await_lanes<void>(is_stopping, [&](auto done) {
-    group.on_shard(type, shard, done, [all = std::move(ids), done](lanes::Lane& lane, lanes::Shard* open) {
+    group.on_shard(type, shard, done, [all = std::move(ids), done](engine::Lane& lane, engine::Shard* open) {
       const auto progress = std::make_shared<Progress>();
       progress->outstanding = all.size();
       for (const std::string& id : all) {
-        lanes::erase_entity(lane.core().ctx, lane.core().outflow, open, id,
-                            [progress, done](const Result<void>& erased) {
-                              if (!erased && erased.error().code != ErrorCode::not_found)
-                                progress->result = erased;
-                              if (--progress->outstanding == 0) done(progress->result);
-                            });
+        engine::erase_entity(lane.core().ctx, lane.core().outflow, open, id,
+                             [progress, done](const Result<void>& erased) {
+                               if (!erased && erased.error().code != ErrorCode::not_found)
+                                 progress->result = erased;
+                               if (--progress->outstanding == 0) done(progress->result);
+                             });
       }
     });
   });
@@ -39,11 +39,11 @@ Result<void> erase_batch(lanes::LaneGroup& group, const lanes::OpenType& type, S
 }  // namespace
 
 // Memory is listed before the store, because a state stays in the store while its entity is active.
-Result<void> reset_shard(lanes::LaneGroup& group, journal::StateStore* store, const lanes::OpenType& type,
+Result<void> reset_shard(engine::LaneGroup& group, journal::StateStore* store, const engine::OpenType& type,
                          ShardId shard, const std::atomic<bool>& is_stopping) {
   SHOAL_TRY(in_memory, await_lanes<std::vector<std::string>>(is_stopping, [&](auto done) {
-              group.lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
-                done(lane.part<lanes::SourceCommands>().begin_reset(number, shard));
+              group.lane(type, shard).put([number = type.number, shard, done](engine::Lane& lane) {
+                done(lane.part<engine::SourceCommands>().begin_reset(number, shard));
               });
             }));
   std::vector<std::string> ids;
@@ -52,7 +52,7 @@ Result<void> reset_shard(lanes::LaneGroup& group, journal::StateStore* store, co
     return ids.size() < erased_at_once ? success()
                                        : erase_batch(group, type, shard, is_stopping, std::exchange(ids, {}));
   };
-  const bool has_store = store != nullptr && type.durability != lanes::Durability::none;
+  const bool has_store = store != nullptr && type.durability != engine::Durability::none;
   const auto walk = has_store ? store->walk({type.number, shard}) : nullptr;
   for (std::string& id : in_memory) SHOAL_TRYV(add(std::move(id)));
   while (walk != nullptr) {

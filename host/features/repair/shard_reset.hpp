@@ -38,7 +38,7 @@ Result<T> await_lanes(const std::atomic<bool>& is_stopping,
 
 // Erases all entities of the shard. `store` is null if states stay in memory. Fails like
 // SourceCommands::begin_reset.
-Result<void> reset_shard(lanes::LaneGroup& group, journal::StateStore* store, const lanes::OpenType& type,
+Result<void> reset_shard(engine::LaneGroup& group, journal::StateStore* store, const engine::OpenType& type,
                          ShardId shard, const std::atomic<bool>& is_stopping);
 
 }  // namespace shoal::control

@@ -38,9 +38,9 @@ void SourceOperations::poll() {
 
 Result<SourceSeek::Source> SourceOperations::find(const std::string& source) const {
   std::string names;
-  std::vector<lanes::SourceIndex> indexes;
+  std::vector<engine::SourceIndex> indexes;
   if (parts_.sources != nullptr) indexes = parts_.sources->indexes();
-  for (const lanes::SourceIndex index : indexes) {
+  for (const engine::SourceIndex index : indexes) {
     const auto known = parts_.sources->settings_of(index);
     if (known == nullptr) continue;
     if (known->name == source) return SourceSeek::Source{index, known};
@@ -92,15 +92,15 @@ void SourceOperations::inspect(const std::string& source,
                                management::Callback<management::SourceOnHost> done) {
   const auto found = find(source);
   if (!found) return done(found.error());
-  const lanes::SourceIndex index = found.value().index;
+  const engine::SourceIndex index = found.value().index;
   const management::SourceOnHost start{.id = parts_.config->get()->node.name,
                                        .is_paused = parts_.lanes->paused_sources().contains(source),
                                        .partition_count = parts_.sources->partitions_of(index).size()};
-  parts_.lanes->gather<lanes::PartitionState>(
-      [index](lanes::Lane& lane) { return lane.part<lanes::SourceCommands>().inspect(index); },
-      [start, done = std::move(done)](const std::vector<lanes::PartitionState>& all) {
+  parts_.lanes->gather<engine::PartitionState>(
+      [index](engine::Lane& lane) { return lane.part<engine::SourceCommands>().inspect(index); },
+      [start, done = std::move(done)](const std::vector<engine::PartitionState>& all) {
         management::SourceOnHost host = start;
-        for (const lanes::PartitionState& one : all) {
+        for (const engine::PartitionState& one : all) {
           host.partitions.push_back(position_of(one));
           if (host.is_paused && !one.undrained.empty())
             host.obstacle = sources::name_of(one.topic, one.partition) + ": " + one.undrained;

@@ -20,21 +20,21 @@ namespace shoal::control {
 
 namespace {
 
-Error of_partition(const lanes::PartitionState& partition, const std::string& why) {
+Error of_partition(const engine::PartitionState& partition, const std::string& why) {
   return error(ErrorCode::unavailable, "{}: {}", sources::name_of(partition.topic, partition.partition), why);
 }
 
 }  // namespace
 
-management::PartitionPosition position_of(const lanes::PartitionState& partition) {
+management::PartitionPosition position_of(const engine::PartitionState& partition) {
   return {partition.topic, partition.partition.value,
           partition.position ? std::optional(partition.position->value) : std::nullopt};
 }
 
-Result<std::vector<lanes::PartitionState>> SourceSeek::inspect() const {
-  return await_lanes<std::vector<lanes::PartitionState>>(is_stopping_, [this](auto done) {
-    parts_.lanes->gather<lanes::PartitionState>(
-        [index = index_](lanes::Lane& lane) { return lane.part<lanes::SourceCommands>().inspect(index); },
+Result<std::vector<engine::PartitionState>> SourceSeek::inspect() const {
+  return await_lanes<std::vector<engine::PartitionState>>(is_stopping_, [this](auto done) {
+    parts_.lanes->gather<engine::PartitionState>(
+        [index = index_](engine::Lane& lane) { return lane.part<engine::SourceCommands>().inspect(index); },
         std::move(done));
   });
 }
@@ -92,7 +92,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
   outcome.partition_count = targets.size();
   targets_ = targets;
   SHOAL_TRY(partitions, inspect());
-  for (const lanes::PartitionState& partition : partitions) {
+  for (const engine::PartitionState& partition : partitions) {
     const auto target = targets.find({partition.topic, partition.partition});
     if (target == targets.end()) continue;
     outcome.partitions.push_back(position_of(partition));
@@ -172,10 +172,10 @@ Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
     }
     for (ShardId shard{0}; shard.value < type->shard_count; ++shard.value) fed.insert(shard);
   }
-  const auto list_open = [number = type->number, fed](lanes::Lane& lane) {
+  const auto list_open = [number = type->number, fed](engine::Lane& lane) {
     std::vector<std::uint32_t> open;
-    lane.for_each_shard(number, [&](const lanes::Shard& shard) {
-      if (fed.contains(shard.id()) && shard.may<lanes::Work::upkeep>()) open.push_back(shard.id().value);
+    lane.for_each_shard(number, [&](const engine::Shard& shard) {
+      if (fed.contains(shard.id()) && shard.may<engine::Work::upkeep>()) open.push_back(shard.id().value);
     });
     return open;
   };
@@ -201,9 +201,9 @@ Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) c
   }
   for (const Move& move : moves_) {
     const auto moved = await_lanes<void>(is_stopping_, [&](auto done) {
-      parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](lanes::Lane& lane) {
-        lane.part<lanes::SourceCommands>().seek(index, move.partition.topic, move.partition.partition,
-                                                move.to, done);
+      parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](engine::Lane& lane) {
+        lane.part<engine::SourceCommands>().seek(index, move.partition.topic, move.partition.partition,
+                                                 move.to, done);
       });
     });
     if (!moved) return of_partition(move.partition, moved.error().message);

@@ -24,19 +24,19 @@
 
 namespace shoal::control {
 
-management::PartitionPosition position_of(const lanes::PartitionState& partition);
+management::PartitionPosition position_of(const engine::PartitionState& partition);
 
 class SourceSeek {
  public:
   struct Parts {
     const config::CurrentConfig* config = nullptr;
-    lanes::LaneGroup* lanes = nullptr;
-    const lanes::TypeDirectory* types = nullptr;
+    engine::LaneGroup* lanes = nullptr;
+    const engine::TypeDirectory* types = nullptr;
     sources::SourceController* sources = nullptr;  // null without Kafka
     journal::StateStore* store = nullptr;          // null if states stay in memory
   };
   struct Source {
-    lanes::SourceIndex index;
+    engine::SourceIndex index;
     std::shared_ptr<const config::Source> settings;
   };
 
@@ -53,12 +53,12 @@ class SourceSeek {
 
  private:
   struct Move {
-    lanes::PartitionState partition;
+    engine::PartitionState partition;
     Offset to;
   };
 
   const config::Source& source() const { return *settings_; }
-  Result<std::vector<lanes::PartitionState>> inspect() const;
+  Result<std::vector<engine::PartitionState>> inspect() const;
   Result<void> check_source() const;
   Result<void> check_timed(const sources::SeekTargets& targets, const sources::FindOffsets& find) const;
   Result<void> plan(management::SourceOnHost& outcome);
@@ -68,7 +68,7 @@ class SourceSeek {
 
   const Parts& parts_;
   const std::shared_ptr<const config::Config> config_ = parts_.config->get();
-  const lanes::SourceIndex index_;
+  const engine::SourceIndex index_;
   const std::shared_ptr<const config::Source> settings_;
   const config::Pipeline pipeline_ = pipeline_of(*config_, settings_->type);
   const management::Seek& request_;

@@ -42,7 +42,7 @@ void ReplicaMonitor::follow(const config::Config& next) {
   std::vector<Read> former = std::exchange(reads_, {});
   for (const config::EntityType& reader : next.types) {
     if (!may_be_home(next, reader)) continue;
-    const lanes::TypeNumber number = journal::type_number(log_name_of(next, reader.name));
+    const engine::TypeNumber number = journal::type_number(log_name_of(next, reader.name));
     for (const std::string& type : reader.reads) {
       reads_.push_back({reader.name, number, type, next.definition_of(reader.name)});
       std::erase_if(former,
@@ -68,9 +68,9 @@ bool ReplicaMonitor::has_ended(const Read& read) const {
 }
 
 void ReplicaMonitor::update_board(const config::Config& config) {
-  lanes::Replicas replicas;
+  engine::Replicas replicas;
   for (const Read& read : reads_) {
-    auto replica = std::ranges::find(replicas, read.type, &lanes::Replica::type);
+    auto replica = std::ranges::find(replicas, read.type, &engine::Replica::type);
     if (replica == replicas.end())
       replica = replicas.insert(replica, {read.type, {}, replica_bytes_max(settings_of(config, read.type))});
     replica->number = journal::type_number(log_name_of(config, read.type));
@@ -107,14 +107,14 @@ void ReplicaMonitor::follow_standalone(std::uint64_t uid, const management::Memb
 
 void ReplicaMonitor::publish(std::string_view type, const Documents& entities) {
   const auto replicas = board_.snapshot();
-  const auto replica = std::ranges::find(*replicas, type, &lanes::Replica::type);
+  const auto replica = std::ranges::find(*replicas, type, &engine::Replica::type);
   if (replica == replicas->end() || !replica->is_read()) return;
-  std::vector<lanes::ReplicaTable::Update> updates;
-  replica->table.for_each([&](const lanes::SharedEntry& entry) {
+  std::vector<engine::ReplicaTable::Update> updates;
+  replica->table.for_each([&](const engine::SharedEntry& entry) {
     if (!entities.contains(entry->id)) updates.push_back({entry, true});
   });
   for (const auto& [id, json] : entities)
-    updates.push_back({std::make_shared<const lanes::ReplicaEntry>(id, json, ShardId{})});
+    updates.push_back({std::make_shared<const engine::ReplicaEntry>(id, json, ShardId{})});
   board_.publish(static_cast<std::size_t>(replica - replicas->begin()),
                  replica->table.with(std::move(updates)));
 }
@@ -123,9 +123,9 @@ std::vector<management::ReplicaStatus> ReplicaMonitor::statuses() const {
   std::vector<management::ReplicaStatus> all;
   const auto replicas = board_.snapshot();
   for (std::size_t index = 0; index < replicas->size(); ++index) {
-    const lanes::Replica& replica = (*replicas)[index];
+    const engine::Replica& replica = (*replicas)[index];
     if (!replica.is_read()) continue;
-    lanes::ReplicaProgress progress = board_.progress(index);
+    engine::ReplicaProgress progress = board_.progress(index);
     management::ReplicaStatus& status = all.emplace_back(management::ReplicaStatus{
         replica.type, replica.is_complete, replica.table.size(), replica.table.bytes()});
     status.obstacle = std::move(progress.obstacle);

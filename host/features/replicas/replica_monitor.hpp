@@ -37,7 +37,7 @@ class ReplicaMonitor {
   // There are no replicas until `follow` is called with a configuration.
   explicit ReplicaMonitor(Options options);
 
-  lanes::ReplicaBoard& board() { return board_; }
+  engine::ReplicaBoard& board() { return board_; }
   // Whether a type of this host reads a replica.
   bool has_readers() const { return !reads_.empty(); }
 
@@ -62,7 +62,7 @@ class ReplicaMonitor {
 
   struct Read {
     std::string reader;
-    lanes::TypeNumber reader_number;
+    engine::TypeNumber reader_number;
     std::string type;
     std::uint64_t definition = 0;  // the reader's last one that reads the type
     bool is_configured = true;
@@ -74,7 +74,7 @@ class ReplicaMonitor {
 
   const Options options_;
   std::vector<Read> reads_;
-  lanes::ReplicaBoard board_;
+  engine::ReplicaBoard board_;
   std::shared_ptr<const management::ClusterView> view_;
 };
 

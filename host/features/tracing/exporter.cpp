@@ -34,10 +34,10 @@ class Exporter::Loop {
   explicit Loop(const config::HostConfig& config)
       : settings_(config.tracing), resource_{settings_.service_name, config.node.name} {
     while (queues_.size() < config.node.lanes)
-      queues_.emplace_back(lanes::SpanQueue::Options{settings_.queue_spans_max, process::random_number()});
+      queues_.emplace_back(engine::SpanQueue::Options{settings_.queue_spans_max, process::random_number()});
   }
 
-  lanes::SpanQueue& queue_of(LaneIndex lane) { return queues_[lane.value]; }
+  engine::SpanQueue& queue_of(LaneIndex lane) { return queues_[lane.value]; }
 
   // [tracing]
   void run() {
@@ -83,7 +83,7 @@ class Exporter::Loop {
 
   std::uint64_t overflowed() const {
     std::uint64_t sum = 0;
-    for (const lanes::SpanQueue& queue : queues_) sum += queue.dropped();
+    for (const engine::SpanQueue& queue : queues_) sum += queue.dropped();
     return sum;
   }
 
@@ -91,7 +91,7 @@ class Exporter::Loop {
   std::uint64_t export_batch() {
     std::string batch;
     std::uint64_t spans = 0;
-    const auto add = [&](const lanes::Span& span) {
+    const auto add = [&](const engine::Span& span) {
       encode_span(span, batch);
       ++spans;
     };
@@ -130,7 +130,7 @@ class Exporter::Loop {
   const config::Tracing settings_;
   const Resource resource_;
   Collector collector_{settings_};
-  std::deque<lanes::SpanQueue> queues_;
+  std::deque<engine::SpanQueue> queues_;
 
   mutable std::mutex mutex_;  // guards the remaining members; no lane takes it
   std::condition_variable changed_;
@@ -167,7 +167,7 @@ Exporter::~Exporter() {
       nullptr);
 }
 
-lanes::SpanQueue& Exporter::queue_of(LaneIndex lane) const { return loop_->queue_of(lane); }
+engine::SpanQueue& Exporter::queue_of(LaneIndex lane) const { return loop_->queue_of(lane); }
 
 management::TracingStatus Exporter::status() const { return loop_->status(); }
 

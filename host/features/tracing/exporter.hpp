@@ -10,7 +10,7 @@
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 class SpanQueue;
 }
 
@@ -25,7 +25,7 @@ class Exporter {
   ~Exporter();
 
   // [any-thread]
-  lanes::SpanQueue& queue_of(LaneIndex lane) const;
+  engine::SpanQueue& queue_of(LaneIndex lane) const;
   management::TracingStatus status() const;
   void add_warnings(std::vector<management::HealthIssue>& issues) const;
 

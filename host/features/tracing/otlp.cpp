@@ -14,7 +14,7 @@
 namespace shoal::tracing {
 namespace {
 
-using lanes::Span;
+using engine::Span;
 using Writer = protozero::pbf_writer;
 
 // The field numbers of opentelemetry-proto, named MESSAGE_FIELD.

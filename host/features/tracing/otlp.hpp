@@ -17,7 +17,7 @@ struct Resource {
 };
 
 // Appends the span to `batch`.
-void encode_span(const lanes::Span& span, std::string& batch);
+void encode_span(const engine::Span& span, std::string& batch);
 
 // Returns an ExportTraceServiceRequest with the spans of `batch`.
 std::string encode_request(const Resource& resource, std::string batch);

@@ -62,7 +62,7 @@ void Clients::put_tell(std::size_t node, const std::string& entity, std::uint64_
 void Clients::put_ask(std::size_t node, const Ask& ask) {
   hosts_.trace(node, "asks " + ask.entity + ": " + ask.commands);
   const LaneOracle::Question question = oracle_.durable().ask(ask.answerer, ask.answered);
-  const auto on_reply = [this, ask, question](const Result<lanes::Reply>& reply) {
+  const auto on_reply = [this, ask, question](const Result<engine::Reply>& reply) {
     ended(ask, question, reply);
   };
   Host& host = *hosts_.host(node);
@@ -77,7 +77,8 @@ bool Clients::may_fail(Uid host, const std::string& entity, const Error& why) co
   return hosts_.is_leaving(host) && (why.code == ErrorCode::unavailable || entity.starts_with("script/g"));
 }
 
-void Clients::ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply) {
+void Clients::ended(const Ask& ask, const LaneOracle::Question& question,
+                    const Result<engine::Reply>& reply) {
   const std::string name = "ask " + std::to_string(ask.number);
   const std::string& text = outcomes_[ask.number] =
       reply ? reply.value().body : "not: " + reply.error().message;
@@ -105,7 +106,7 @@ void Clients::read(std::size_t node, const std::string& entity) {
   const LaneOracle::Question question = oracle_.durable().ask(entity, std::nullopt);
   const Uid host = hosts_.host(node)->uid();
   hosts_.host(node)->put(
-      entity, "", long_timeout_ms, [this, host, question](const Result<lanes::Reply>& reply) {
+      entity, "", long_timeout_ms, [this, host, question](const Result<engine::Reply>& reply) {
         if (!reply) {
           if (!may_fail(host, question.entity, reply.error()))
             oracle_.breach("a look at " + question.entity + " fails: " + reply.error().message);
@@ -179,7 +180,7 @@ void Clients::create_or_erase_board(std::size_t node) {
   if (erases) board->second = Life::erasing;
   hosts_.trace(node, (erases ? "erases board/" : "creates board/") + board->first);
   hosts_.host(node)->put("board/" + board->first, erases ? "erase" : "note 1", long_timeout_ms,
-                         [board, erases](const Result<lanes::Reply>& reply) {
+                         [board, erases](const Result<engine::Reply>& reply) {
                            if (reply) board->second = erases ? Life::erased : Life::created;
                          });
 }

@@ -69,7 +69,7 @@ class Clients {
   };
   void put_ask(std::size_t node, const Ask& ask);
   bool may_fail(Uid host, const std::string& entity, const Error& why) const;
-  void ended(const Ask& ask, const LaneOracle::Question& question, const Result<lanes::Reply>& reply);
+  void ended(const Ask& ask, const LaneOracle::Question& question, const Result<engine::Reply>& reply);
   void read(std::size_t node, const std::string& entity);
   bool wait_until_it_lasts(const std::function<std::string()>& disorder);
   std::string disorder_of_asks();

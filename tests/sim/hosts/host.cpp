@@ -35,10 +35,10 @@ const modules::Registry& loaded_modules() {
   return modules.registry;
 }
 
-lanes::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
-  lanes::TypePolicy policy;
+engine::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
+  engine::TypePolicy policy;
   if (plan.is_paced)
-    policy.intervals = {50 * lanes::ns_per_ms, 200 * lanes::ns_per_ms, 1'000 * lanes::ns_per_ms};
+    policy.intervals = {50 * engine::ns_per_ms, 200 * engine::ns_per_ms, 1'000 * engine::ns_per_ms};
   if (plan.has_replicas && type.name == type_names[2]) {
     policy.replica_bytes_max = replica_bytes_max;
     policy.source_count = 1;
@@ -55,7 +55,7 @@ lanes::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
     policy.stop_message = modules::message_number("bye");
     policy.stop_timeout = milliseconds(200);
   } else if (type.name != type_names[0]) {
-    policy.durability = type.name == type_names[1] ? lanes::Durability::events : lanes::Durability::state;
+    policy.durability = type.name == type_names[1] ? engine::Durability::events : engine::Durability::state;
   }
   return policy;
 }
@@ -110,12 +110,12 @@ Host::Host(SharedState& around, std::size_t node)
       uid_(around.world.membership(node).self().uid),
       logs_(around.journal, around.chance),
       lanes_(around.plan.lanes.empty() ? 1 + around.chance.below(3) : around.plan.lanes[node]) {
-  const auto hosts = std::make_shared<lanes::Hosts>(uid_.value);
+  const auto hosts = std::make_shared<engine::Hosts>(uid_.value);
   if (around.plan.has_replicas) make_replicas();
-  std::vector<std::unique_ptr<lanes::Lane>> made;
+  std::vector<std::unique_ptr<engine::Lane>> made;
   for (std::uint32_t index = 0; index < lanes_.size(); ++index) made.push_back(make_lane(index, hosts));
   group_.emplace(std::move(made), std::bind_front(policy_of, around.plan), limits_);
-  group_->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
+  group_->on_source_failed([this](const engine::SourcePlan& plan, const Error& why) {
     around_.oracle.breach("source " + plan.name + ": " + why.message);
   });
   make_reconciler();
@@ -127,8 +127,8 @@ Host::Host(SharedState& around, std::size_t node)
 Host::~Host() {
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
     for (const auto& type : types_) {
-      group_->lane(LaneIndex{lane}).for_each_shard(type->number, [](lanes::Shard& shard) {
-        shard.throw_away([](const lanes::Input&) {});
+      group_->lane(LaneIndex{lane}).for_each_shard(type->number, [](engine::Shard& shard) {
+        shard.throw_away([](const engine::Input&) {});
       });
     }
   }
@@ -136,35 +136,35 @@ Host::~Host() {
 
 // Each look at the clock takes a microsecond.
 std::int64_t Host::steady_ns() {
-  return steady_ns_ = std::max(steady_ns_ + 1'000, now_ms() * lanes::ns_per_ms);
+  return steady_ns_ = std::max(steady_ns_ + 1'000, now_ms() * engine::ns_per_ms);
 }
 
-std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
-                                             const std::shared_ptr<lanes::Hosts>& hosts) {
+std::unique_ptr<engine::Lane> Host::make_lane(std::uint32_t index,
+                                              const std::shared_ptr<engine::Hosts>& hosts) {
   LaneState& state = lanes_[index];
   state.host = this;
   state.sink = std::make_unique<Sink>(*this);
-  lanes::Lane::Options options;
+  engine::Lane::Options options;
   options.index = LaneIndex{index};
   options.lane_count = static_cast<std::uint32_t>(lanes_.size());
   options.sinks = {"out"};
   options.outputs = {{"out", {}}, {"dead-letters", {}}};
   if (around_.pipelines != nullptr) options.dead_letter_routes = pipelines::routes_to(1);
   options.producer = state.sink.get();
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+  options.make_reader = [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return around_.topics.make_reader();
   };
   options.random_seed = around_.chance.below(UINT32_MAX);
   options.host_number = uid_.value;
   options.tell_hold = milliseconds(tell_hold_ms);
-  options.on_issue = [this](const lanes::PartitionEvent& issue) { on_lane_event(issue); };
+  options.on_issue = [this](const engine::PartitionEvent& issue) { on_lane_event(issue); };
   options.lease = milliseconds(500);
   options.checkpoint_bytes = 20'000;
   if (around_.plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   options.clock.context = &state;
   options.clock.steady = [](void* lane) { return static_cast<LaneState*>(lane)->host->steady_ns(); };
   options.clock.wall = [](void* lane) {
-    return static_cast<LaneState*>(lane)->host->around_.world.now_ms() * lanes::ns_per_ms;
+    return static_cast<LaneState*>(lane)->host->around_.world.now_ms() * engine::ns_per_ms;
   };
   options.clock.wait = [](void* context, milliseconds timeout) {
     LaneState& lane = *static_cast<LaneState*>(context);
@@ -173,19 +173,19 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   };
   options.hosts = hosts;
   options.replicas = replicas_ ? &*replicas_ : nullptr;
-  options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
+  options.on_shard = [this, index](const engine::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(around_.plan.handover_ms);
-  auto lane = lanes::make_lane(std::move(options));
+  auto lane = engine::make_lane(std::move(options));
   if (auto log = logs_.open(HostLogs::For::lane)) lane->use_log(std::move(log));
   return lane;
 }
 
 void Host::make_replicas() {
-  lanes::Replica replica{type_names[2], {}, replica_bytes_max};
+  engine::Replica replica{type_names[2], {}, replica_bytes_max};
   for (const char* reader : {type_names[0], type_names[1], mirror_type.name})
     replica.readers.push_back(modules::NamedType{reader}.number);
   replica.is_complete = around_.plan.bug == HostsBug::turn_before_replica;
-  replicas_.emplace(lanes::Replicas{replica}, [this] { wake_lanes(); });
+  replicas_.emplace(engine::Replicas{replica}, [this] { wake_lanes(); });
   around_.replicas.host_started(uid_);
 }
 
@@ -218,9 +218,10 @@ void Host::open_type(std::uint32_t type) {
   const Replacements* replacements = around_.replacements;
   types_.push_back(group_->open_type(replacements != nullptr ? replacements->rollout_of(type)
                                                              : modules::Rollout{types_of(around_.plan)[type]},
-                                     std::make_shared<lanes::Placement>(shard_count, partition_of), "digit"));
-  lanes::SourcePlan source;
-  source.source = lanes::SourceIndex{type};
+                                     std::make_shared<engine::Placement>(shard_count, partition_of),
+                                     "digit"));
+  engine::SourcePlan source;
+  source.source = engine::SourceIndex{type};
   source.name = source.group = name;
   source.type = types_.back()->number;
   source.message = modules::message_number("do");
@@ -231,7 +232,7 @@ void Host::open_type(std::uint32_t type) {
   const std::int32_t partition_count = grows ? grown_partition_count : std::int32_t{shard_count};
   for (std::int32_t partition = 0; partition < partition_count; ++partition) {
     source.partitions.push_back(
-        {name, Partition{partition}, Offset{0}, std::nullopt, std::make_shared<lanes::PartitionCounters>()});
+        {name, Partition{partition}, Offset{0}, std::nullopt, std::make_shared<engine::PartitionCounters>()});
   }
   group_->open_source(*types_.back(), source);
 }
@@ -241,13 +242,13 @@ void Host::open_worker_type(std::size_t type) {
   const std::string partitioner(detail::worker_partitioner);
   types_.push_back(group_->open_type(replacements != nullptr ? replacements->rollout_of(type)
                                                              : modules::Rollout{types_of(around_.plan)[type]},
-                                     lanes::Placement::of(worker_count, partitioner).value(), partitioner));
+                                     engine::Placement::of(worker_count, partitioner).value(), partitioner));
 }
 
-void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
-  const lanes::Shard& shard = *group_->lane(LaneIndex{lane}).find_shard(event.type, event.shard);
+void Host::on_lane_event(std::uint32_t lane, const engine::ShardEvent& event) {
+  const engine::Shard& shard = *group_->lane(LaneIndex{lane}).find_shard(event.type, event.shard);
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
-  if (event.kind == lanes::ShardEvent::Kind::opened) {
+  if (event.kind == engine::ShardEvent::Kind::opened) {
     around_.trace(node_, "has opened " + name + " on lane " + std::to_string(lane));
     around_.oracle.opened(uid_, name);
     std::uint32_t& last_lane = last_lanes_.try_emplace({event.type, event.shard}, lane).first->second;
@@ -257,18 +258,18 @@ void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
         !around_.opened_shards.emplace(event.type, event.shard).second && !shard.is_local();
     if (around_.plan.bug == HostsBug::worker_not_restarted && has_moved && shard.worker() != nullptr)
       shard.worker()->retire();
-  } else if (event.kind == lanes::ShardEvent::Kind::taken) {
+  } else if (event.kind == engine::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
   }
   reconciler_->on_shard_event(event);
 }
 
 // The group's offset of this moment, as the controller of the sources finds it.
-void Host::on_lane_event(const lanes::PartitionEvent& issue) {
-  if (issue.kind == lanes::PartitionEvent::Kind::stopped ||
-      issue.kind == lanes::PartitionEvent::Kind::blocked)
+void Host::on_lane_event(const engine::PartitionEvent& issue) {
+  if (issue.kind == engine::PartitionEvent::Kind::stopped ||
+      issue.kind == engine::PartitionEvent::Kind::blocked)
     around_.oracle.breach(issue.topic + ": " + issue.reason);
-  if (issue.kind != lanes::PartitionEvent::Kind::start_wanted) return;
+  if (issue.kind != engine::PartitionEvent::Kind::start_wanted) return;
   const Offset start{around_.topics.committed(issue.topic, issue.partition)};
   const char* lost_reason = start > Offset{0} ? "records have finished that no log knows of" : "";
   group_->give_start(*types_[issue.source.value], issue.partition,
@@ -288,11 +289,11 @@ void Host::receive_user(Uid from, const std::string& bytes) {
 }
 
 bool Host::put(const std::string& entity, std::string commands, std::int64_t timeout_ms,
-               lanes::OnReply on_reply) {
+               engine::OnReply on_reply) {
   const std::size_t slash = entity.find('/');
   const auto& type = types_[static_cast<std::size_t>(std::ranges::find(type_names, entity.substr(0, slash)) -
                                                      type_names.begin())];
-  lanes::Message message;
+  engine::Message message;
   message.type = type->number;
   message.shard = ShardId{shard_of(entity)};
   message.id = entity.substr(slash + 1);
@@ -302,11 +303,11 @@ bool Host::put(const std::string& entity, std::string commands, std::int64_t tim
   return put(message, timeout_ms);
 }
 
-bool Host::put(lanes::Message& message, std::int64_t timeout_ms) {
-  const auto& type = *std::ranges::find(types_, message.type, &lanes::OpenType::number);
-  message.deadline = lanes::Clock::time_point(milliseconds(now_ms() + timeout_ms));
+bool Host::put(engine::Message& message, std::int64_t timeout_ms) {
+  const auto& type = *std::ranges::find(types_, message.type, &engine::OpenType::number);
+  message.deadline = engine::Clock::time_point(milliseconds(now_ms() + timeout_ms));
   if (around_.plan.bug == HostsBug::doubt_called_refusal) {
-    message.on_reply = [on_reply = std::move(message.on_reply)](const Result<lanes::Reply>& reply) {
+    message.on_reply = [on_reply = std::move(message.on_reply)](const Result<engine::Reply>& reply) {
       const bool is_in_doubt = !reply && reply.error().code == ErrorCode::unreachable;
       on_reply(is_in_doubt ? error(ErrorCode::unavailable, reply.error().message) : reply);
     };
@@ -325,7 +326,7 @@ void Host::stall(Part part, std::int64_t length_ms) {
 void Host::burden_first_lane() {
   for (std::size_t type = 0; type < types_.size(); ++type) {
     for (std::uint32_t shard = 0; shard < types_[type]->shard_count; ++shard) {
-      if (has_on_lane(0, type, shard)) (*types_[type]->loads)[shard].work_ns += 10'000 * lanes::ns_per_ms;
+      if (has_on_lane(0, type, shard)) (*types_[type]->loads)[shard].work_ns += 10'000 * engine::ns_per_ms;
     }
   }
   group_->weigh(1'000);
@@ -349,9 +350,9 @@ void Host::roll_out() {
 void Host::drain() {
   group_->drain();
   for (int round = 0; round < 1'000 && !group_->ended(); ++round) {
-    steady_ns_ += 20 * lanes::ns_per_ms;
+    steady_ns_ += 20 * engine::ns_per_ms;
     for (std::uint32_t index = 0; index < lanes_.size(); ++index) {
-      lanes::Lane& lane = group_->lane(LaneIndex{index});
+      engine::Lane& lane = group_->lane(LaneIndex{index});
       lane.put(std::exchange(lanes_[index].sink->reports, {}));
       if (!lane.ended()) lane.run_once();
     }
@@ -405,7 +406,7 @@ void Host::make_up_work() {
   const auto elapsed_ms = static_cast<std::uint64_t>(now_ms() - std::exchange(worked_until_ms_, now_ms()));
   std::uint64_t mixed = around_.plan.seed + node_;
   for (const auto& type : types_) {
-    for (lanes::ShardLoad& load : *type->loads) {
+    for (engine::ShardLoad& load : *type->loads) {
       mixed = (mixed * 31 + 17) % 101;
       load.work_ns += elapsed_ms * mixed * 1'000;
     }
@@ -417,7 +418,7 @@ void Host::step_lane(std::uint32_t index) {
   LaneState& state = lanes_[index];
   if (now_ms() >= state.due_ms && state.idle_rounds >= idle_rounds_to_sleep) state.idle_rounds = 0;
   if (state.idle_rounds >= idle_rounds_to_sleep || around_.chance.once_in(4)) return;
-  lanes::Lane& lane = group_->lane(LaneIndex{index});
+  engine::Lane& lane = group_->lane(LaneIndex{index});
   bool has_worked = false;
   if (now_ms() >= stalled_until_ms(index)) {
     const std::uint32_t idle_rounds = state.idle_rounds;
@@ -426,8 +427,8 @@ void Host::step_lane(std::uint32_t index) {
   }
   if (around_.plan.workload == Workload::floods) {
     for (const auto& type : types_)
-      lane.for_each_shard(type->number, [this](lanes::Shard& shard) {
-        around_.was_blocked |= shard.blockers<lanes::Work::message>().has_any(lanes::backlog_limits);
+      lane.for_each_shard(type->number, [this](engine::Shard& shard) {
+        around_.was_blocked |= shard.blockers<engine::Work::message>().has_any(engine::backlog_limits);
       });
   }
   if (now_ms() >= stalled_until_ms(Part::lane_logs) && logs_.work(index)) has_worked = true;
@@ -451,7 +452,7 @@ std::int64_t Host::wakeup_ms() const {
   return due_ms;
 }
 
-std::uint64_t Host::sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const {
+std::uint64_t Host::sum(const std::function<std::uint64_t(const engine::LaneCounters&)>& of_lane) const {
   std::uint64_t all = 0;
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane)
     all += of_lane(group_->lane(LaneIndex{lane}).counters());
@@ -467,12 +468,12 @@ std::string Host::stalled_tells() const {
 
 bool Host::retains() const {
   return std::ranges::any_of(
-      types_, [](const auto& type) { return type->sum(&lanes::TypeCounters::retained_bytes) > 0; });
+      types_, [](const auto& type) { return type->sum(&engine::TypeCounters::retained_bytes) > 0; });
 }
 
-const lanes::ChangeFeed* Host::find_feed(ShardId id) const {
+const engine::ChangeFeed* Host::find_feed(ShardId id) const {
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
-    const lanes::Shard* shard = group_->lane(LaneIndex{lane}).find_shard(types_[2]->number, id);
+    const engine::Shard* shard = group_->lane(LaneIndex{lane}).find_shard(types_[2]->number, id);
     if (shard != nullptr && shard->is_open()) return shard->journal()->feed();
   }
   return nullptr;

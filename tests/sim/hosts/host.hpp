@@ -41,14 +41,14 @@ struct SharedState {
   SharedJournal& journal;
   WatchedTopics& topics;
   MessageOracle& oracle;
-  std::function<std::shared_ptr<lanes::HostLink>(Uid from, Uid to)> link;
+  std::function<std::shared_ptr<engine::HostLink>(Uid from, Uid to)> link;
   std::uint64_t lane_changes = 0;             // of shards that have come back to a host
   pipelines::Pipelines* pipelines = nullptr;  // where the plan has them
   bool was_blocked = false;                   // a shard, by its unacknowledged tells
   Replacements* replacements = nullptr;       // where the plan has them
   WorkerOracle workers{oracle};
   ReplicaOracle replicas{oracle};
-  std::set<lanes::ShardKey> opened_shards{};  // on any host
+  std::set<engine::ShardKey> opened_shards{};  // on any host
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -70,8 +70,9 @@ class Host {
   std::int64_t wakeup_ms() const;
 
   // False where the host refuses it. Without `on_reply` it is a tell.
-  bool put(const std::string& entity, std::string commands, std::int64_t timeout_ms, lanes::OnReply on_reply);
-  bool put(lanes::Message& message, std::int64_t timeout_ms);
+  bool put(const std::string& entity, std::string commands, std::int64_t timeout_ms,
+           engine::OnReply on_reply);
+  bool put(engine::Message& message, std::int64_t timeout_ms);
   void stall(Part part, std::int64_t length_ms);
   // The shards of the first lane seem to have worked hard.
   void burden_first_lane();
@@ -79,7 +80,7 @@ class Host {
   void request(sharding::Request request);
   // Gives the lanes the rollouts of the run's replacements.
   void roll_out();
-  lanes::RolloutProgress progress_of(std::size_t type) const { return types_[type]->rollout->progress(); }
+  engine::RolloutProgress progress_of(std::size_t type) const { return types_[type]->rollout->progress(); }
   // It has left its cluster: its lanes end, under a clock that races.
   void drain();
   bool is_stalled() const { return now_ms() < std::ranges::max(stalled_until_ms_); }
@@ -87,14 +88,14 @@ class Host {
 
   Uid uid() const { return uid_; }
   const host_sharding::ShardReconciler& reconciler() const { return *reconciler_; }
-  std::uint64_t sum(const std::function<std::uint64_t(const lanes::LaneCounters&)>& of_lane) const;
+  std::uint64_t sum(const std::function<std::uint64_t(const engine::LaneCounters&)>& of_lane) const;
   bool has_parted() const { return group_->has_parted(); }
   // What its lanes report of tells that make no progress.
   std::string stalled_tells() const;
   // Messages wait in or for its entities.
   bool retains() const;
   // Returns the feed of that shard of the replicated type, or null if the shard is not open here.
-  const lanes::ChangeFeed* find_feed(ShardId id) const;
+  const engine::ChangeFeed* find_feed(ShardId id) const;
   // The shard is on a lane, in whatever phase.
   bool has(std::size_t type, std::uint32_t shard) const;
   bool has_on_lane(std::uint32_t lane, std::size_t type, std::uint32_t shard) const;
@@ -108,13 +109,13 @@ class Host {
     std::uint32_t idle_rounds = 0;  // one after the other
   };
 
-  std::unique_ptr<lanes::Lane> make_lane(std::uint32_t index, const std::shared_ptr<lanes::Hosts>& hosts);
+  std::unique_ptr<engine::Lane> make_lane(std::uint32_t index, const std::shared_ptr<engine::Hosts>& hosts);
   void make_reconciler();
   void make_replicas();
   void open_type(std::uint32_t type);
   void open_worker_type(std::size_t type);
-  void on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event);
-  void on_lane_event(const lanes::PartitionEvent& issue);
+  void on_lane_event(std::uint32_t lane, const engine::ShardEvent& event);
+  void on_lane_event(const engine::PartitionEvent& issue);
   void step_reconciler(std::span<const cluster::MemberEvent> events);
   void make_up_work();
   void step_lane(std::uint32_t index);
@@ -128,17 +129,17 @@ class Host {
   const std::size_t node_;
   const Uid uid_;
   HostLogs logs_;
-  lanes::ActiveLimits limits_;
+  engine::ActiveLimits limits_;
   std::vector<LaneState> lanes_;
-  std::optional<lanes::ReplicaBoard> replicas_;
-  std::optional<lanes::LaneGroup> group_;
+  std::optional<engine::ReplicaBoard> replicas_;
+  std::optional<engine::LaneGroup> group_;
   std::optional<host_sharding::ShardReconciler> reconciler_;
-  std::vector<std::shared_ptr<const lanes::OpenType>> types_;
+  std::vector<std::shared_ptr<const engine::OpenType>> types_;
   std::vector<std::pair<Uid, std::string>> for_reconciler_;
   std::vector<cluster::MemberEvent> events_;  // for the keeper
   std::pair<std::uint64_t, bool> view_;       // the hash of its members, and whether its view is acknowledged
   std::array<std::int64_t, static_cast<std::size_t>(Part::count)> stalled_until_ms_{};
-  std::map<lanes::ShardKey, std::uint32_t> last_lanes_;  // of the shards that have opened here
+  std::map<engine::ShardKey, std::uint32_t> last_lanes_;  // of the shards that have opened here
   std::int64_t worked_until_ms_ = now_ms();
   std::int64_t steady_ns_ = 0;
   sharding::RequestId last_request_;

@@ -21,7 +21,7 @@ WorldConfig config_of(const Plan& plan) {
 }
 
 // One dead letter stands for all tells that were on their way to a lost host.
-std::uint64_t dead_letters_of(const lanes::LaneCounters& lane) {
+std::uint64_t dead_letters_of(const engine::LaneCounters& lane) {
   return lane.message_dead_letters + lane.remote.in_doubt;
 }
 
@@ -86,10 +86,11 @@ HostsWorld::HostsWorld(const Plan& plan)
 pipelines::Gateway HostsWorld::gateway(std::size_t node) {
   using State = pipelines::Gateway::State;
   Host& host = *hosts_[node];
-  return {[&host](lanes::Message& message, std::int64_t timeout_ms) { return host.put(message, timeout_ms); },
-          [this, uid = host.uid()] {
-            return !node_of(uid) ? State::gone : leaving_.contains(uid) ? State::leaving : State::steady;
-          }};
+  return {
+      [&host](engine::Message& message, std::int64_t timeout_ms) { return host.put(message, timeout_ms); },
+      [this, uid = host.uid()] {
+        return !node_of(uid) ? State::gone : leaving_.contains(uid) ? State::leaving : State::steady;
+      }};
 }
 
 std::shared_ptr<Way> HostsWorld::way(Uid from, Uid to) {
@@ -125,7 +126,7 @@ void HostsWorld::deliver(std::size_t node, Uid from, const std::string& section)
     trace(node, "gets of node-" + std::to_string(nodes_[from]) + text_of_section(section));
   if (plan_.bug == HostsBug::returned_behind_held) {
     const Entry entry = entries_of(section).front();
-    const bool is_put = entry.is(lanes::EnvelopeKind::returned) && !entry.is_awaited &&
+    const bool is_put = entry.is(engine::EnvelopeKind::returned) && !entry.is_awaited &&
                         hosts_[node]->put(entry.entity, entry.body, 0, {});
     if (is_put) return;
   }
@@ -136,17 +137,17 @@ void HostsWorld::deliver(std::size_t node, Uid from, const std::string& section)
 std::string HostsWorld::with_spoiled_pull_answer(const std::string& section, Uid from,
                                                  std::size_t node) const {
   const Entry entry = entries_of(section).front();
-  auto answer = entry.is(lanes::EnvelopeKind::reply) ? lanes::decode_pull_answer(entry.body) : std::nullopt;
+  auto answer = entry.is(engine::EnvelopeKind::reply) ? engine::decode_pull_answer(entry.body) : std::nullopt;
   if (!answer || answer->changes.empty()) return section;
   if (plan_.bug == HostsBug::erasure_missed) {
     std::erase_if(answer->changes,
-                  [](const auto& change) { return change.state == lanes::FeedState::erased; });
+                  [](const auto& change) { return change.state == engine::FeedState::erased; });
   } else if (const auto home = node_of(from)) {
-    if (const lanes::ChangeFeed* feed =
+    if (const engine::ChangeFeed* feed =
             hosts_[*home]->find_feed(ShardId{shard_of(answer->changes.front().id)}))
       answer = feed->answer({});
   }
-  return with_body(entry, lanes::encode_pull_answer(*answer), hosts_[node]->uid());
+  return with_body(entry, engine::encode_pull_answer(*answer), hosts_[node]->uid());
 }
 
 void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> events) {
@@ -247,8 +248,8 @@ bool HostsWorld::have_workers_switched() const {
 
 // An ask that a move cuts off is in doubt as well, but it is no dead letter.
 void HostsWorld::check_doubts(const Host& host) {
-  const auto lost = [](const lanes::LaneCounters& lane) {
-    return lane.message_dead_letters_by_reason[static_cast<std::size_t>(lanes::DeadLetterReason::home_lost)]
+  const auto lost = [](const engine::LaneCounters& lane) {
+    return lane.message_dead_letters_by_reason[static_cast<std::size_t>(engine::DeadLetterReason::home_lost)]
         .load();
   };
   if (oracle_.is_gentle() && host.sum(lost) > 0) oracle_.breach("messages are in doubt without a fault");
@@ -381,7 +382,7 @@ std::string HostsWorld::disorder_of_shards() {
 }
 
 std::string HostsWorld::disorder_of_messages() {
-  using Counters = lanes::LaneCounters;
+  using Counters = engine::LaneCounters;
   for (const std::size_t node : serving()) {
     const Host& host = *hosts_[node];
     const std::string name = "node-" + std::to_string(node);

@@ -16,19 +16,19 @@ namespace {
 constexpr std::size_t header_bytes = 3;
 
 // `section` has one entry, and outlives it. Valid until the next call.
-const lanes::SectionEntry& only_entry(std::string_view section) {
-  static lanes::Hosts numbers(1);
-  static lanes::SectionEntry entry;
-  SHOAL_ASSERT(lanes::SectionReader::open(section, numbers, 0).value().next(entry).value());
+const engine::SectionEntry& only_entry(std::string_view section) {
+  static engine::Hosts numbers(1);
+  static engine::SectionEntry entry;
+  SHOAL_ASSERT(engine::SectionReader::open(section, numbers, 0).value().next(entry).value());
   return entry;
 }
 
-std::string section_of(const lanes::EnvelopeParts& parts, const Entry& like, cluster::Uid host) {
-  const auto numbers = std::make_unique<lanes::Hosts>(host.value);
-  const std::uint16_t lane = lanes::SectionReader::open(like.section, *numbers, 0).value().lane();
-  lanes::SectionWriter writer(*numbers, lane);
-  lanes::EnvelopeBuffer buffer;
-  lanes::Envelope& envelope = buffer.add(parts);
+std::string section_of(const engine::EnvelopeParts& parts, const Entry& like, cluster::Uid host) {
+  const auto numbers = std::make_unique<engine::Hosts>(host.value);
+  const std::uint16_t lane = engine::SectionReader::open(like.section, *numbers, 0).value().lane();
+  engine::SectionWriter writer(*numbers, lane);
+  engine::EnvelopeBuffer buffer;
+  engine::Envelope& envelope = buffer.add(parts);
   envelope.set_route({}, like.decision);
   writer.begin(0);
   writer.add(envelope);
@@ -44,15 +44,15 @@ std::vector<Entry> entries_of(std::string_view section) {
     Entry& entry = entries.emplace_back();
     entry.section = std::string(section.substr(0, header_bytes)).append(rest.substr(0, size));
     rest.remove_prefix(size);
-    const lanes::SectionEntry& read = only_entry(entry.section);
+    const engine::SectionEntry& read = only_entry(entry.section);
     entry.is_report = read.report.has_value();
     entry.is_credit = read.is_credit;
     if (entry.is_report || entry.is_credit) continue;
     entry.kind = read.parts.kind;
     entry.is_awaited = read.parts.reply_to.is_set();
-    entry.is_reliable = entry.is(lanes::EnvelopeKind::tell) && read.parts.tell != nullptr;
+    entry.is_reliable = entry.is(engine::EnvelopeKind::tell) && read.parts.tell != nullptr;
     entry.is_volatile = entry.is_reliable && read.tell.is_volatile;
-    if (entry.kind != lanes::EnvelopeKind::forwarded) entry.body = to_view(read.parts.body);
+    if (entry.kind != engine::EnvelopeKind::forwarded) entry.body = to_view(read.parts.body);
     entry.decision = read.decision;
     const std::string id =
         read.parts.id.empty() ? std::to_string(read.parts.shard.value) : std::string(read.parts.id);
@@ -79,27 +79,27 @@ std::string text_of_section(std::string_view section) {
 std::string readdressed(const Entry& reply, cluster::Uid to) { return with_body(reply, reply.body, to); }
 
 std::string with_body(const Entry& reply, std::string_view body, cluster::Uid to) {
-  lanes::EnvelopeParts parts = only_entry(reply.section).parts;
+  engine::EnvelopeParts parts = only_entry(reply.section).parts;
   parts.body = to_bytes(body);
-  parts.reply_to.host = lanes::this_host;
+  parts.reply_to.host = engine::this_host;
   return section_of(parts, reply, to);
 }
 
 std::string with_earlier_tells_given_up(const Entry& tell) {
-  lanes::EnvelopeParts parts = only_entry(tell.section).parts;
-  lanes::TellMark mark = *parts.tell;
+  engine::EnvelopeParts parts = only_entry(tell.section).parts;
+  engine::TellMark mark = *parts.tell;
   mark.first_pending = mark.number;
   parts.tell = &mark;
   return section_of(parts, tell, cluster::Uid{1});
 }
 
 std::string acknowledgement_of(const Entry& tell) {
-  const lanes::SectionEntry& sent = only_entry(tell.section);
-  const lanes::TellMark mark{.source = sent.tell.source,
-                             .peer_type = sent.parts.type,
-                             .peer_shard = sent.parts.shard,
-                             .number = sent.tell.number + 1};
-  return section_of({.kind = lanes::EnvelopeKind::acknowledgement,
+  const engine::SectionEntry& sent = only_entry(tell.section);
+  const engine::TellMark mark{.source = sent.tell.source,
+                              .peer_type = sent.parts.type,
+                              .peer_shard = sent.parts.shard,
+                              .number = sent.tell.number + 1};
+  return section_of({.kind = engine::EnvelopeKind::acknowledgement,
                      .type = sent.tell.peer_type,
                      .shard = sent.tell.peer_shard,
                      .tell = &mark},

@@ -15,15 +15,15 @@ struct Entry {
   std::string section;  // that has only this entry
   bool is_credit = false;
   bool is_report = false;  // of watermarks
-  lanes::EnvelopeKind kind = lanes::EnvelopeKind::tell;
+  engine::EnvelopeKind kind = engine::EnvelopeKind::tell;
   bool is_awaited = false;
   bool is_reliable = false;  // a tell
   bool is_volatile = false;  // a reliable tell whose sender has no log
   std::string entity;        // TYPE/ID; without an id TYPE/SHARD
   std::string body;
-  lanes::DecisionStamp decision = 0;
+  engine::DecisionStamp decision = 0;
 
-  bool is(lanes::EnvelopeKind wanted) const { return !is_credit && !is_report && kind == wanted; }
+  bool is(engine::EnvelopeKind wanted) const { return !is_credit && !is_report && kind == wanted; }
 };
 
 // Requires: the production code has written it.

@@ -19,7 +19,7 @@
 
 namespace shoal::sim::hosts {
 
-class Way final : public lanes::HostLink {
+class Way final : public engine::HostLink {
  public:
   struct Options {
     World* world = nullptr;
@@ -78,7 +78,7 @@ class Way final : public lanes::HostLink {
     frames_.insert(before, {std::move(bytes), now_ms() + options_.delay_ms()});
   }
   void add_spoiled(const Entry& entry) {
-    using Kind = lanes::EnvelopeKind;
+    using Kind = engine::EnvelopeKind;
     const HostsBug bug = options_.bug;
     if ((bug == HostsBug::credit_lost && entry.is_credit) ||
         (bug == HostsBug::acknowledgement_dropped && entry.is(Kind::acknowledgement)) ||

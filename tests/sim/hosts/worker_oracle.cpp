@@ -34,7 +34,7 @@ bool WorkerOracle::emitted(Uid host, std::string_view key, const SunkRecord& rec
   const std::string worker(key.substr(tick_prefix.size()));
   ++ticks_[worker][host];
   has_ticked_.emplace(host, worker);
-  if (find_worker_type(worker.substr(0, worker.find('/')))->durability == lanes::Durability::none)
+  if (find_worker_type(worker.substr(0, worker.find('/')))->durability == engine::Durability::none)
     return true;
   if (emit_ids_[worker].try_emplace(std::stoull(record.value), record.id).first->second != record.id)
     oracle_.breach("workers: " + worker + " has emitted " + record.value + " under two ids");

@@ -21,15 +21,15 @@ namespace shoal::sim::hosts {
 
 struct WorkerType {
   const char* name;
-  lanes::Durability durability = lanes::Durability::none;
+  engine::Durability durability = engine::Durability::none;
   bool is_local = false;
 };
-inline constexpr std::array<WorkerType, 4> worker_types = {{{"ticker-local", lanes::Durability::none, true},
+inline constexpr std::array<WorkerType, 4> worker_types = {{{"ticker-local", engine::Durability::none, true},
                                                             {"ticker"},
-                                                            {"ticker-state", lanes::Durability::state},
-                                                            {"ticker-events", lanes::Durability::events}}};
-inline constexpr std::uint32_t worker_count = 2;                                      // of each type
-inline constexpr WorkerType mirror_type = {"mirror", lanes::Durability::none, true};  // see ReplicaOracle
+                                                            {"ticker-state", engine::Durability::state},
+                                                            {"ticker-events", engine::Durability::events}}};
+inline constexpr std::uint32_t worker_count = 2;                                       // of each type
+inline constexpr WorkerType mirror_type = {"mirror", engine::Durability::none, true};  // see ReplicaOracle
 
 // Returns the types with workers that the hosts of a run have.
 std::vector<WorkerType> worker_types_of(const Plan& plan);

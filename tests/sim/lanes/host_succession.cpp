@@ -40,14 +40,14 @@ shoal_entity_type notes_table(const char* name, const shoal_message_type& messag
 
 HostSuccession::HostSuccession(std::uint64_t seed) : chance_(seed) { spdlog::set_level(spdlog::level::off); }
 
-void HostSuccession::make_lane(lanes::Lane::Options options) {
+void HostSuccession::make_lane(engine::Lane::Options options) {
   active_ns_ = now_ns_;
   is_dead_ = false;
   sender_.emplace(
       MemorySender::Options{&topics_, &chance_, false,
                             [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
   options.producer = &*sender_;
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+  options.make_reader = [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
   };
   options.host_number = ++process_;
@@ -57,11 +57,11 @@ void HostSuccession::make_lane(lanes::Lane::Options options) {
       options.clock.steady = [](void* state) { return static_cast<HostSuccession*>(state)->now_ns_; };
   options.clock.wait = [](void* state, std::chrono::milliseconds) {
     HostSuccession& world = *static_cast<HostSuccession*>(state);
-    world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * lanes::ns_per_ms ? 1 : 50) * lanes::ns_per_ms;
+    world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * engine::ns_per_ms ? 1 : 50) * engine::ns_per_ms;
     world.sender_->go_on();
   };
-  lane_ = lanes::make_lane(std::move(options));
-  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
+  lane_ = engine::make_lane(std::move(options));
+  lane_->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
 }
 
@@ -93,20 +93,20 @@ void HostSuccession::restart(std::optional<Logs> backup) {
   start_host();
 }
 
-bool HostSuccession::put(lanes::Message& message) {
-  auto batch = std::make_unique<lanes::MessageBatch>();
+bool HostSuccession::put(engine::Message& message) {
+  auto batch = std::make_unique<engine::MessageBatch>();
   add(*batch, message);
   return lane_->put(batch);
 }
 
-lanes::Clock::time_point HostSuccession::deadline() const {
-  return lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * lanes::ns_per_ms));
+engine::Clock::time_point HostSuccession::deadline() const {
+  return engine::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * engine::ns_per_ms));
 }
 
-std::string HostSuccession::ask(lanes::Message message) {
+std::string HostSuccession::ask(engine::Message message) {
   std::optional<std::string> answer;
   message.deadline = deadline();
-  message.on_reply = [&](Result<lanes::Reply> reply) {
+  message.on_reply = [&](Result<engine::Reply> reply) {
     answer = reply ? reply.value().body : reply.error().message;
   };
   SHOAL_ASSERT(put(message));

@@ -21,7 +21,7 @@ inline std::string& notes_at(void* slot) { return *static_cast<std::string*>(slo
 
 class HostSuccession {
  public:
-  using Logs = std::map<journal::LogShard, lanes::MemoryJournal::Log>;
+  using Logs = std::map<journal::LogShard, engine::MemoryJournal::Log>;
 
   virtual ~HostSuccession() = default;
 
@@ -32,7 +32,7 @@ class HostSuccession {
   void restart(std::optional<Logs> backup = {});
 
   const Logs& logs() const { return journal_.logs; }
-  lanes::Lane& lane() { return *lane_; }
+  engine::Lane& lane() { return *lane_; }
   Chance& chance() { return chance_; }
 
  protected:
@@ -40,12 +40,12 @@ class HostSuccession {
 
   virtual void start_host() = 0;
   // Adds the clock, Kafka and the log to the options.
-  void make_lane(lanes::Lane::Options options);
+  void make_lane(engine::Lane::Options options);
   void end_host();
-  bool put(lanes::Message& message);
+  bool put(engine::Message& message);
   // Runs until the reply arrives, and returns its body or its error.
-  std::string ask(lanes::Message message);
-  lanes::Clock::time_point deadline() const;
+  std::string ask(engine::Message message);
+  engine::Clock::time_point deadline() const;
 
   SeededChance chance_;
   std::int64_t now_ns_ = 3'600'000'000'000;
@@ -53,9 +53,9 @@ class HostSuccession {
   std::uint64_t process_ = 100;
   bool is_dead_ = false;  // the host was killed, and runs only so that it can be destroyed
   MemoryTopics topics_;
-  lanes::MemoryJournal journal_;
+  engine::MemoryJournal journal_;
   std::optional<MemorySender> sender_;
-  std::unique_ptr<lanes::Lane> lane_;
+  std::unique_ptr<engine::Lane> lane_;
 };
 
 }  // namespace shoal::sim

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t ms = 1'000'000;
 constexpr std::int64_t wall_begin_ns = 1'700'000'000'000 * ms;
-constexpr lanes::StalledBytes tiny_stalled_bytes{.refused = 1, .uncommitted = 1};
+constexpr engine::StalledBytes tiny_stalled_bytes{.refused = 1, .uncommitted = 1};
 constexpr const char* lost_log = "the log does not know it";
 
 std::uint32_t partition_of_id(shoal_bytes key, std::uint32_t) { return shard_of_id(to_view(key)); }
@@ -39,7 +39,7 @@ LaneWorld::Host::~Host() {
   if (lane_ == nullptr) return;
   for (const auto& type : world_.types_)
     lane_->for_each_shard(type->number,
-                          [](lanes::Shard& shard) { shard.throw_away([](const lanes::Input&) {}); });
+                          [](engine::Shard& shard) { shard.throw_away([](const engine::Input&) {}); });
 }
 
 std::int64_t LaneWorld::Host::steady_ns() const {
@@ -62,7 +62,7 @@ std::int64_t LaneWorld::Host::read_steady(void* context) {
 void LaneWorld::Host::watch_bounds() {
   for (std::uint32_t type = 0; type < lane_types.size(); ++type) {
     for (std::uint32_t number = 0; number < lane_shards; ++number) {
-      const lanes::Shard* shard = lane_->find_shard(world_.types_[type]->number, ShardId{number});
+      const engine::Shard* shard = lane_->find_shard(world_.types_[type]->number, ShardId{number});
       const bool is_stalled =
           shard != nullptr && shard->is_open() &&
           (shard->journal()->emits().refused().bytes() >= tiny_stalled_bytes.refused ||
@@ -75,9 +75,9 @@ void LaneWorld::Host::watch_bounds() {
     }
   }
   if (world_.pipelines_) return;  // some of their turns are meant to fail, and their oracle knows which
-  for (const auto reason : {lanes::DeadLetterReason::overloaded, lanes::DeadLetterReason::turn_failed}) {
+  for (const auto reason : {engine::DeadLetterReason::overloaded, engine::DeadLetterReason::turn_failed}) {
     const auto index = static_cast<std::size_t>(reason);
-    const lanes::LaneCounters& counters = lane_->counters();
+    const engine::LaneCounters& counters = lane_->counters();
     if (counters.message_dead_letters_by_reason[index] + counters.record_dead_letters_by_reason[index] > 0)
       world_.oracle_.breach("valid input has become a dead letter: " + std::string(name_of(reason)));
   }
@@ -190,7 +190,7 @@ bool LaneWorld::Host::open_log() {
 }
 
 void LaneWorld::Host::make_lane() {
-  lanes::Lane::Options options;
+  engine::Lane::Options options;
   options.sinks = {"out"};
   options.outputs = {{"out", {}}, {"dead-letters", {}}};
   options.producer = &sender_;
@@ -201,10 +201,10 @@ void LaneWorld::Host::make_lane() {
     options.transactions = &transactions_->port();
     options.uncommitted_bytes_max = 4'000;
   }
-  options.make_reader = [this](const lanes::SourcePlan& source) { return make_reader(source.type); };
+  options.make_reader = [this](const engine::SourcePlan& source) { return make_reader(source.type); };
   options.random_seed = world_.ids_();
   options.host_number = world_.ids_();
-  options.on_issue = [this](const lanes::PartitionEvent& issue) {
+  options.on_issue = [this](const engine::PartitionEvent& issue) {
     world_.trace(number_, "trouble with " + issue.topic + ": " + issue.reason);
     if (issue.reason == lost_log && world_.is_disk_sound_)
       world_.oracle_.breach(issue.topic + ": records have finished that no log knows of");
@@ -222,7 +222,7 @@ void LaneWorld::Host::make_lane() {
   if (plan.cuts_replays) options.replay_slice = {};
   if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
   options.clock = {read_steady, read_wall, wait, this, read_boot};
-  lane_ = lanes::make_lane(std::move(options));
+  lane_ = engine::make_lane(std::move(options));
   log_ = opened_.get();
   lane_->use_log(std::move(opened_));
   if (world_.plan_.has_store) {
@@ -235,7 +235,7 @@ void LaneWorld::Host::make_lane() {
   if (is_draining_) lane_->drain();
 }
 
-std::unique_ptr<kafka::PartitionReader> LaneWorld::Host::make_reader(lanes::TypeNumber type) {
+std::unique_ptr<kafka::PartitionReader> LaneWorld::Host::make_reader(engine::TypeNumber type) {
   MemoryReader::IgnoresRewind ignores_rewind;
   if (world_.plan_.bug == LaneBug::drops_held_records) {
     ignores_rewind = [this, type](Partition partition) {
@@ -249,12 +249,13 @@ std::unique_ptr<kafka::PartitionReader> LaneWorld::Host::make_reader(lanes::Type
 
 void LaneWorld::Host::open_types() {
   for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
-    lanes::TypePlan plan;
-    plan.placement = std::make_shared<lanes::Placement>(lane_shards, partition_of_id);
+    engine::TypePlan plan;
+    plan.placement = std::make_shared<engine::Placement>(lane_shards, partition_of_id);
     plan.type = world_.replacements_ ? world_.replacements_->rollout_of(type).old_type : world_.types_[type];
-    plan.rollout = rollouts_.emplace_back(std::make_shared<lanes::TypeRollout>(1));
+    plan.rollout = rollouts_.emplace_back(std::make_shared<engine::TypeRollout>(1));
     const bool is_durable = type < lane_types.size();
-    if (is_durable) plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
+    if (is_durable)
+      plan.policy.durability = type == 0 ? engine::Durability::events : engine::Durability::state;
     plan.policy.is_exactly_once = is_durable && world_.plan_.is_exactly_once;
     if (world_.plan_.has_retried_turns) plan.policy.failure = {.backoff_min_ms = 2, .backoff_max_ms = 20};
     plan.policy.requests.window_ms = pipelines::unlimited_ms;
@@ -264,7 +265,7 @@ void LaneWorld::Host::open_types() {
       plan.policy.passivate_after = std::chrono::milliseconds(idle_ms);
     if (world_.plan_.active_max > 0)
       plan.active_max = std::make_shared<const std::atomic<std::uint32_t>>(world_.plan_.active_max);
-    lane_->put([plan, is_standby = is_standby_, is_durable](lanes::Lane& lane) {
+    lane_->put([plan, is_standby = is_standby_, is_durable](engine::Lane& lane) {
       // A lane opens only the shards that are placed on it.
       for (std::uint32_t shard = 0; shard < lane_shards && is_standby; ++shard)
         plan.placement->set_lane(ShardId{shard}, LaneIndex{1});
@@ -272,7 +273,7 @@ void LaneWorld::Host::open_types() {
       for (std::uint32_t shard = 0; shard < lane_shards && is_standby; ++shard) {
         plan.placement->set_lane(ShardId{shard}, LaneIndex{0});
         if (is_durable)
-          lane.read_ahead(plan.type->number, ShardId{shard}, std::make_shared<lanes::ReadAheadStatus>(0));
+          lane.read_ahead(plan.type->number, ShardId{shard}, std::make_shared<engine::ReadAheadStatus>(0));
       }
     });
     if (world_.replacements_) roll_out(type);
@@ -283,7 +284,7 @@ void LaneWorld::Host::open_types() {
 void LaneWorld::Host::take_shards() {
   world_.trace(number_, "takes the shards that it has read ahead");
   for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
-    lane_->put([number = world_.types_[type]->number](lanes::Lane& lane) {
+    lane_->put([number = world_.types_[type]->number](engine::Lane& lane) {
       for (std::uint32_t shard = 0; shard < lane_shards; ++shard) lane.open_shard(number, ShardId{shard});
     });
     open_source(type);
@@ -292,22 +293,22 @@ void LaneWorld::Host::take_shards() {
 
 void LaneWorld::Host::open_source(std::uint32_t type) {
   const bool is_durable = type < lane_types.size();
-  lanes::SourcePlan source;
-  source.source = lanes::SourceIndex{type};
+  engine::SourcePlan source;
+  source.source = engine::SourceIndex{type};
   source.name = topic_of(type);
   source.group = "group";
   source.type = world_.types_[type]->number;
   source.message = modules::message_number("do");
   source.commit_interval = std::chrono::milliseconds(30);
-  const auto letters = world_.plan_.has_dead_letters ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
+  const auto letters = world_.plan_.has_dead_letters ? std::optional<engine::OutputIndex>(1) : std::nullopt;
   for (std::uint32_t shard = 0; shard < lane_shards; ++shard) {
     const auto number = static_cast<std::int32_t>(shard);
     const Offset committed{world_.topics_.partition(topic_of(type), number).committed};
     source.partitions.push_back({topic_of(type), Partition{number}, committed, letters,
-                                 std::make_shared<lanes::PartitionCounters>()});
+                                 std::make_shared<engine::PartitionCounters>()});
     if (is_durable && committed > Offset{0}) source.partitions.back().lost_reason = lost_log;
   }
-  lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
+  lane_->put([source](engine::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
 }
 
 void LaneWorld::Host::roll_out() {
@@ -317,7 +318,7 @@ void LaneWorld::Host::roll_out() {
 void LaneWorld::Host::roll_out(std::uint32_t type) {
   const auto rollout = std::make_shared<const modules::Rollout>(world_.replacements_->rollout_of(type));
   rollouts_[type]->set(rollout, nullptr);
-  lane_->put([rollout, number = rollouts_[type]->number()](lanes::Lane& lane) {
+  lane_->put([rollout, number = rollouts_[type]->number()](engine::Lane& lane) {
     lane.roll_out(rollout->old_type->number, rollout, number);
   });
 }
@@ -330,9 +331,9 @@ void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {
     world_.trace(number_, "closes " + name);
     away_[key].reset();
     const std::chrono::milliseconds limit(world_.chance_.below(40));
-    return lane_->put([=, this](lanes::Lane& lane) {
+    return lane_->put([=, this](engine::Lane& lane) {
       lane.close_shard(world_.types_[type]->number, ShardId{shard}, limit,
-                       [=, this](lanes::ClosedShard closed) {
+                       [=, this](engine::ClosedShard closed) {
                          world_.trace(number_, "has closed " + name);
                          away_[key] = std::move(closed);
                        });
@@ -340,9 +341,9 @@ void LaneWorld::Host::close_or_open(std::uint32_t type, std::uint32_t shard) {
   }
   if (!away->second) return;
   world_.trace(number_, "opens " + name);
-  lane_->put([=, this, sources = std::move(away->second->sources)](lanes::Lane& lane) {
+  lane_->put([=, this, sources = std::move(away->second->sources)](engine::Lane& lane) {
     lane.open_shard(world_.types_[type]->number, ShardId{shard});
-    for (const lanes::SourcePlan& source : sources) SHOAL_ASSERT(lane.open_source(source).has_value());
+    for (const engine::SourcePlan& source : sources) SHOAL_ASSERT(lane.open_source(source).has_value());
   });
   away_.erase(away);
 }
@@ -356,10 +357,10 @@ bool LaneWorld::Host::has_no_shard() const {
          std::all_of(away_.begin(), away_.end(), [](const auto& entry) { return entry.second.has_value(); });
 }
 
-bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const {
+bool LaneWorld::Host::is_any_journal(const std::function<bool(const engine::ShardJournal&)>& is_so) const {
   bool is_any = false;
   for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
-    lane_->for_each_shard(world_.types_[type]->number, [&](lanes::Shard& shard) {
+    lane_->for_each_shard(world_.types_[type]->number, [&](engine::Shard& shard) {
       is_any = is_any || (shard.is_durable() && is_so(*shard.journal()));
     });
   }
@@ -368,21 +369,21 @@ bool LaneWorld::Host::is_any_journal(const std::function<bool(const lanes::Shard
 
 bool LaneWorld::Host::in_checkpoint() const {
   return is_any_journal(
-      [](const lanes::ShardJournal& journal) { return journal.checkpoint().is_under_way(); });
+      [](const engine::ShardJournal& journal) { return journal.checkpoint().is_under_way(); });
 }
 
 bool LaneWorld::Host::is_blocked() const {
   bool is_any = false;
   for (const auto& type : world_.types_)
-    lane_->for_each_shard(type->number, [&](lanes::Shard& shard) {
-      is_any = is_any || shard.blockers<lanes::Work::message>().has_any(lanes::backlog_limits);
+    lane_->for_each_shard(type->number, [&](engine::Shard& shard) {
+      is_any = is_any || shard.blockers<engine::Work::message>().has_any(engine::backlog_limits);
     });
   return is_any;
 }
 
 bool LaneWorld::Host::has_refused() const {
   return is_any_journal(
-      [](const lanes::ShardJournal& journal) { return !journal.emits().refused().all().empty(); });
+      [](const engine::ShardJournal& journal) { return !journal.emits().refused().all().empty(); });
 }
 
 void LaneWorld::Host::run_transactions() {
@@ -392,7 +393,7 @@ void LaneWorld::Host::run_transactions() {
 }
 
 bool LaneWorld::Host::awaits_transaction() const {
-  return is_any_journal([](const lanes::ShardJournal& journal) {
+  return is_any_journal([](const engine::ShardJournal& journal) {
     return journal.transactions().is_on() && journal.emits().awaits_reports();
   });
 }
@@ -417,8 +418,8 @@ void LaneWorld::Host::kill() {
 }
 
 bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::string& commands,
-                          lanes::OnReply on_reply) {
-  lanes::Message message;
+                          engine::OnReply on_reply) {
+  engine::Message message;
   message.type = world_.types_[type]->number;
   message.shard = ShardId{shard_of_id(id)};
   message.id = id;
@@ -428,7 +429,7 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
   const std::pair key(type, shard_of_id(id));
   const auto stall_now = [this, key] { return stalls_.contains(key) ? stalls_.at(key) : 0; };
   message.on_reply = [this, stall_now, stall = stall_now(),
-                      on_reply = std::move(on_reply)](Result<lanes::Reply> reply) {
+                      on_reply = std::move(on_reply)](Result<engine::Reply> reply) {
     if (reply && !is_dead_ && stall != 0 && stall == stall_now())
       world_.oracle_.breach("stalled: an ask has run while its shard's outputs were at their limit");
     on_reply(std::move(reply));
@@ -436,17 +437,17 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
   return put(message, timeout_ms);
 }
 
-void LaneWorld::Host::erase(std::uint32_t type, const std::string& id, lanes::OnErased done) {
-  lane_->put([number = world_.types_[type]->number, id, done = std::move(done)](lanes::Lane& lane) {
-    lanes::erase_entity(lane.core().ctx, lane.core().outflow,
-                        lane.find_shard(number, ShardId{shard_of_id(id)}), id, done);
+void LaneWorld::Host::erase(std::uint32_t type, const std::string& id, engine::OnErased done) {
+  lane_->put([number = world_.types_[type]->number, id, done = std::move(done)](engine::Lane& lane) {
+    engine::erase_entity(lane.core().ctx, lane.core().outflow,
+                         lane.find_shard(number, ShardId{shard_of_id(id)}), id, done);
   });
 }
 
-bool LaneWorld::Host::put(lanes::Message& message, std::int64_t timeout_ms) {
-  message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
-  auto message_batch = std::make_unique<lanes::MessageBatch>();
-  lanes::add(*message_batch, message);
+bool LaneWorld::Host::put(engine::Message& message, std::int64_t timeout_ms) {
+  message.deadline = engine::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
+  auto message_batch = std::make_unique<engine::MessageBatch>();
+  engine::add(*message_batch, message);
   return lane_->put(message_batch);
 }
 

@@ -69,13 +69,13 @@ class LaneWorld::Host {
 
   // Gives the lane the world's rollouts.
   void roll_out();
-  lanes::RolloutProgress progress_of(std::uint32_t type) const { return rollouts_[type]->progress(); }
+  engine::RolloutProgress progress_of(std::uint32_t type) const { return rollouts_[type]->progress(); }
 
-  bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
-  void erase(std::uint32_t type, const std::string& id, lanes::OnErased done);
+  bool ask(std::uint32_t type, const std::string& id, const std::string& commands, engine::OnReply on_reply);
+  void erase(std::uint32_t type, const std::string& id, engine::OnErased done);
   // Runs the task on the lane, unless the host is killed first.
-  void run_on_lane(lanes::Task task) { lane_->put(std::move(task)); }
-  bool put(lanes::Message& message, std::int64_t timeout_ms);
+  void run_on_lane(engine::Task task) { lane_->put(std::move(task)); }
+  bool put(engine::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
   // Requires: the run has exactly-once output.
   void run_transactions();
@@ -93,7 +93,7 @@ class LaneWorld::Host {
 
  private:
   void watch_bounds();
-  bool is_any_journal(const std::function<bool(const lanes::ShardJournal&)>& is_so) const;
+  bool is_any_journal(const std::function<bool(const engine::ShardJournal&)>& is_so) const;
   static std::int64_t read_steady(void* context);
   static std::int64_t read_wall(void* context);
   static std::int64_t read_boot(void* context);
@@ -108,7 +108,7 @@ class LaneWorld::Host {
   void run_log_fiber();
   bool open_log();
   void make_lane();
-  std::unique_ptr<kafka::PartitionReader> make_reader(lanes::TypeNumber type);
+  std::unique_ptr<kafka::PartitionReader> make_reader(engine::TypeNumber type);
   void open_types();
   void open_source(std::uint32_t type);
   void roll_out(std::uint32_t type);
@@ -131,16 +131,16 @@ class LaneWorld::Host {
   // By type and shard: a number for the current stall of its outputs.
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> stalls_;
   std::uint32_t shards_away_ = 0;  // that close or are closed
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::optional<lanes::ClosedShard>>
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::optional<engine::ClosedShard>>
       away_;  // that close, or have
   std::unique_ptr<journal::Storage> disk_;
   MemorySender sender_;
   std::optional<MemoryTransactionClient> transactions_;
   std::unique_ptr<SpoiledLog> opened_;
-  SpoiledLog* log_ = nullptr;                                  // the lane's
-  journal::StoreQueue* store_ = nullptr;                       // the lane's; null: there is none
-  std::vector<std::shared_ptr<lanes::TypeRollout>> rollouts_;  // by type
-  std::unique_ptr<lanes::Lane> lane_;
+  SpoiledLog* log_ = nullptr;                                   // the lane's
+  journal::StoreQueue* store_ = nullptr;                        // the lane's; null: there is none
+  std::vector<std::shared_ptr<engine::TypeRollout>> rollouts_;  // by type
+  std::unique_ptr<engine::Lane> lane_;
   Fiber lane_fiber_;
   Fiber log_fiber_;
 };

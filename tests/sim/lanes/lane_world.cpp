@@ -318,7 +318,7 @@ void LaneWorld::ask(Host& host, std::uint32_t type, const std::string& id,
   trace(host.number(), "is asked: " + entity_of(type, id) + " " + commands);
   ++waiting_;
   const bool is_put =
-      host.ask(type, id, commands, [this, question, from = &host](Result<lanes::Reply> reply) {
+      host.ask(type, id, commands, [this, question, from = &host](Result<engine::Reply> reply) {
         --waiting_;
         if (from->is_dead()) return;
         const std::string text = reply ? reply.value().body : reply.error().message;

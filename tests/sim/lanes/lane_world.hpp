@@ -130,7 +130,7 @@ class LaneWorld {
   std::optional<pipelines::Pipelines> pipelines_;
   std::optional<Replacements> replacements_;
   // All types and hosts share them.
-  const std::shared_ptr<lanes::TypeCounters> type_counters_ = std::make_shared<lanes::TypeCounters>();
+  const std::shared_ptr<engine::TypeCounters> type_counters_ = std::make_shared<engine::TypeCounters>();
   // By log name: the log record up to which the operator is skipping, and up to which that was confirmed.
   std::map<std::string, std::uint64_t> skipping_;
   std::map<std::string, std::uint64_t> skipped_;

@@ -55,7 +55,7 @@ void LaneWorld::ask_erasable(Host& host, std::uint32_t type, const std::string& 
     commands = "note " + std::to_string(next_number_++) + (chance_.once_in(3) ? ";stop" : "");
   }
   trace(host.number(), "is asked: " + entity + " " + commands);
-  host.ask(type, id, commands, [this, &host, request, erases](const Result<lanes::Reply>& reply) {
+  host.ask(type, id, commands, [this, &host, request, erases](const Result<engine::Reply>& reply) {
     if (host.is_dead() || !reply || reply.value().status != SHOAL_STATUS_OK) return;
     note(reply.value().body);
     trace(host.number(), "answers " + request.entity + ": " + reply.value().body);
@@ -70,7 +70,7 @@ void LaneWorld::read_erasable(Host& host) {
     for (std::uint64_t number = 0; number < erasable_count; ++number) {
       const std::string id = erasable_id(number);
       const ErasureOracle::Request request = erasures_.reading(name_of_type(type) + "/" + id);
-      host.ask(type, id, "", [this, request, left](const Result<lanes::Reply>& reply) {
+      host.ask(type, id, "", [this, request, left](const Result<engine::Reply>& reply) {
         --*left;
         if (!reply) return oracle_.breach(request.entity + " does not answer: " + reply.error().message);
         erasures_.answered(request, numbers_of(reply.value().body));

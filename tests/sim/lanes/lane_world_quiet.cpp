@@ -57,7 +57,7 @@ std::map<std::string, Numbers> LaneWorld::read_all(Host& host) {
       const LaneOracle::Question question = oracle_.ask(entity, std::nullopt);
       ++answers->left;
       const std::uint32_t number = host.number();
-      host.ask(type, id, "", [this, number, entity, question, answers](Result<lanes::Reply> reply) {
+      host.ask(type, id, "", [this, number, entity, question, answers](Result<engine::Reply> reply) {
         --answers->left;
         trace(number, "answers " + entity + ": " + (reply ? reply.value().body : reply.error().message));
         if (!reply) return oracle_.breach(entity + " cannot be asked in quiet: " + reply.error().message);

@@ -21,7 +21,7 @@ void LaneWorld::roll_out() {
 bool LaneWorld::end_replacement(const Host& host) {
   if (!replacements_->is_final() || !host.has_lane()) return false;
   for (std::uint32_t type = 0; type < types_.size(); ++type) {
-    const lanes::RolloutProgress progress = host.progress_of(type);
+    const engine::RolloutProgress progress = host.progress_of(type);
     const bool is_forward = replacements_->rollout_of(type).share > 0;
     const bool is_finished = plan_.bug == LaneBug::ends_before_checkpoint
                                  ? (is_forward ? progress.old_type : progress.new_type).entities == 0

@@ -25,33 +25,33 @@ void LaneWorld::step_skips() {
   if (hosts_.empty() || !chance_.once_in(20)) return;
   Host& host = *hosts_[chance_.below(hosts_.size())];
   if (!host.has_lane()) return;
-  const lanes::TypeNumber type = types_[chance_.below(lane_types.size())]->number;
+  const engine::TypeNumber type = types_[chance_.below(lane_types.size())]->number;
   const ShardId number{static_cast<std::uint32_t>(chance_.below(lane_shards))};
-  host.run_on_lane([this, &host, type, number](lanes::Lane& lane) {
-    constexpr auto emits = lanes::BlockageName::Kind::emits;
-    const lanes::Shard* shard = lane.find_shard(type, number);
+  host.run_on_lane([this, &host, type, number](engine::Lane& lane) {
+    constexpr auto emits = engine::BlockageName::Kind::emits;
+    const engine::Shard* shard = lane.find_shard(type, number);
     if (shard == nullptr || !shard->is_open() || host.is_dead()) return;
     const std::string log(shard->journal()->emits().log_name());
-    for (const lanes::Blockage& one : lane.part<lanes::SkipRun>().find(type, lanes::BlockageSearch::all)) {
+    for (const engine::Blockage& one : lane.part<engine::SkipRun>().find(type, engine::BlockageSearch::all)) {
       if (one.name.kind == emits && one.name.shard == number) skipping_.try_emplace(log, one.name.number);
     }
     if (!skipping_.contains(log)) return;
     const std::uint64_t through = skipping_.at(log);
     trace(host.number(), "skips " + log + " through " + std::to_string(through));
-    lane.part<lanes::SkipRun>().skip(type, {emits, number, through},
-                                     [this, &host, log, through](const auto& progress) {
-                                       if (!progress || progress->remaining > 0 || host.is_dead()) return;
-                                       skips_ += skipping_.erase(log);
-                                       skipped_[log] = std::max(skipped_[log], through);
-                                     });
+    lane.part<engine::SkipRun>().skip(type, {emits, number, through},
+                                      [this, &host, log, through](const auto& progress) {
+                                        if (!progress || progress->remaining > 0 || host.is_dead()) return;
+                                        skips_ += skipping_.erase(log);
+                                        skipped_[log] = std::max(skipped_[log], through);
+                                      });
   });
 }
 
 void LaneWorld::read_retained_letters(Host& host) {
   oracle_.let_emits_overtake();
-  host.run_on_lane([this](lanes::Lane& lane) {
+  host.run_on_lane([this](engine::Lane& lane) {
     for (const auto& type : types_) {
-      lane.for_each_shard(type->number, [this](const lanes::Shard& shard) {
+      lane.for_each_shard(type->number, [this](const engine::Shard& shard) {
         std::string previous;  // with exactly-once output, a turn emits its value twice
         for (const auto& [id, letter] : shard.journal()->emits().retained_letters()) {
           if (std::exchange(previous, *letter.record.value) != *letter.record.value)

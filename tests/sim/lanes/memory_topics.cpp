@@ -43,7 +43,7 @@ SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const sh
   for (const shoal_header& header : headers) {
     const std::string_view name = to_view(header.name);
     const std::string text(to_view(header.value));
-    if (name == lanes::emit_id_header) record.id = text;
+    if (name == engine::emit_id_header) record.id = text;
     if (name == "shoal-error") record.reason = text;
     if (name == "shoal-entity-type") record.entity = text + "/" + std::string(to_view(key));
     if (name == "shoal-sender-type") record.sender.insert(0, text + "/");

@@ -97,7 +97,7 @@ void MemoryTransactionClient::plan(const transactions::Fence& request) {
 void MemoryTransactionClient::plan(const transactions::ReadMarks& request) {
   options_.trace("reads marks of " + request.place.topic);
   std::vector<MemoryTransactions::MarkKey> keys;
-  for (const lanes::EmitStreamId& stream : request.streams) keys.push_back(key_of(request.place, stream));
+  for (const engine::EmitStreamId& stream : request.streams) keys.push_back(key_of(request.place, stream));
   calls_.emplace_back(
       [kafka = options_.kafka, keys, early = std::exchange(marks_before_fence_, {})]() mutable {
         Outcome outcome;
@@ -120,7 +120,7 @@ void MemoryTransactionClient::plan(const transactions::Transaction& request) {
                    " through " + std::to_string(part.mark.value));
     for (const auto& [batch, first, end] : part.slices) {
       for (std::size_t at = first; at < end; ++at) {
-        const lanes::OutboxRecord emit = batch->emits.record_at(at, headers);
+        const engine::OutboxRecord emit = batch->emits.record_at(at, headers);
         const bool begins_record = at == first || batch->sequences[at] != batch->sequences[at - 1];
         if ((request.is_probe && begins_record) || request.waits_before(at) || together.size() == 3)
           together.clear();
@@ -149,7 +149,7 @@ void MemoryTransactionClient::plan_commit() {
 }
 
 MemoryTransactions::MarkKey MemoryTransactionClient::key_of(const transactions::MarkPlace& place,
-                                                            const lanes::EmitStreamId& stream) const {
+                                                            const engine::EmitStreamId& stream) const {
   const bool is_foreign = options_.bug == LaneBug::takes_foreign_marks;
   return {is_foreign ? MemoryTransactions::foreign_group : place.group, place.topic,
           stream.shard.shard.value};

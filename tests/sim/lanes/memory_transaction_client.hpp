@@ -30,7 +30,7 @@ class MemoryTransactionClient {
 
   explicit MemoryTransactionClient(Options options);
 
-  lanes::TransactionPort& port() { return protocol_; }
+  engine::TransactionPort& port() { return protocol_; }
   // Makes a few calls.
   void go_on(std::int64_t now_ns, Faults faults);
   // The host is killed. Its next call may be under way.
@@ -48,7 +48,7 @@ class MemoryTransactionClient {
   void plan(const transactions::Transaction& request);
   void plan_commit();
   MemoryTransactions::MarkKey key_of(const transactions::MarkPlace& place,
-                                     const lanes::EmitStreamId& stream) const;
+                                     const engine::EmitStreamId& stream) const;
 
   Options options_;
   transactions::TransactionProtocol protocol_;

@@ -17,7 +17,7 @@
 #include "host/features/backup/erasures.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 enum class RowBug : std::uint8_t {
@@ -236,4 +236,4 @@ TEST(RowsInAJournal, PlantedBugsAreCaught) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -47,7 +47,7 @@ std::string_view without_order(std::string_view content) {
   fields.text();
   fields.number();
   fields.number();
-  lanes::take_stored_ask(fields);
+  engine::take_stored_ask(fields);
   return content.substr(0, content.size() - fields.rest().size());
 }
 
@@ -386,7 +386,7 @@ void SpoiledLog::spoil(SourcePosition& position) const {
     record.key = to_bytes(std::string_view(now.key));
     record.value = to_bytes(std::string_view(now.value));
     position.timestamp_ms = now.timestamp_ms;
-    position.crc = lanes::record_crc(record);
+    position.crc = engine::record_crc(record);
   }
 }
 

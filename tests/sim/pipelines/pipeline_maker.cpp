@@ -14,7 +14,7 @@ using Cause = Step::Cause;
 using Ending = Step::Ending;
 
 constexpr std::uint32_t flood_tell_kib = 200;
-constexpr std::size_t flood_tell_count = lanes::tell_bytes_max / 1024 / flood_tell_kib + 6;
+constexpr std::size_t flood_tell_count = engine::tell_bytes_max / 1024 / flood_tell_kib + 6;
 
 }  // namespace
 

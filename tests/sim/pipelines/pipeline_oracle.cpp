@@ -36,7 +36,7 @@ bool means_not_run(shoal_status status) {
   return status == SHOAL_STATUS_UNAVAILABLE || status == SHOAL_STATUS_OVERLOADED;
 }
 
-shoal_status status_of(const Result<lanes::Reply>& reply) {
+shoal_status status_of(const Result<engine::Reply>& reply) {
   if (reply) return reply.value().status;
   switch (reply.error().code) {
     case ErrorCode::unavailable:
@@ -150,7 +150,7 @@ void PipelineOracle::take_letter(const SunkRecord& letter) {
   const Step& step = at(number).step;
   if (*letter.reason == "wrong record")
     return breach(ask_order, number, "does not have the record of its ask");
-  if (step.cause == Cause::reply && !step.is_durable() && *letter.reason == lanes::why_closing) {
+  if (step.cause == Cause::reply && !step.is_durable() && *letter.reason == engine::why_closing) {
     ++at(number).too_late;
     return;
   }
@@ -163,7 +163,7 @@ void PipelineOracle::take_letter(const SunkRecord& letter) {
   at(number).letters.insert(letter.id);
 }
 
-void PipelineOracle::ended(const Attempt& attempt, const Result<lanes::Reply>& reply) {
+void PipelineOracle::ended(const Attempt& attempt, const Result<engine::Reply>& reply) {
   const shoal_status status = status_of(reply);
   Seen& seen = at(attempt.request);
   seen.outcomes.push_back({status, reply ? reply.value().body : ""});

@@ -47,7 +47,7 @@ class PipelineOracle {
     StepNumber request;
     bool is_steady;
   };
-  void ended(const Attempt& attempt, const Result<lanes::Reply>& reply);
+  void ended(const Attempt& attempt, const Result<engine::Reply>& reply);
   void committed(StepNumber record);
   // Entities without a log may have lost their open asks.
   void host_crashed() { has_crashes_ = true; }

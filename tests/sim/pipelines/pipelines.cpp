@@ -29,8 +29,8 @@ StageModule& stage_module() {
   return module;
 }
 
-lanes::Message message_to(const std::string& entity, std::string body) {
-  lanes::Message message;
+engine::Message message_to(const std::string& entity, std::string body) {
+  engine::Message message;
   message.type = stage_modules().find_type(entity.substr(0, entity.find('/')))->number;
   message.id = entity.substr(entity.find('/') + 1);
   message.shard = ShardId{static_cast<std::uint32_t>(entity.back() - '0')};
@@ -43,8 +43,8 @@ lanes::Message message_to(const std::string& entity, std::string body) {
 
 const modules::Registry& stage_modules() { return stage_module().registry; }
 
-lanes::DeadLetterRoutes routes_to(lanes::OutputIndex output) {
-  lanes::DeadLetterRoutes routes;
+engine::DeadLetterRoutes routes_to(engine::OutputIndex output) {
+  engine::DeadLetterRoutes routes;
   for (const char* type : {"script", "diary", "board"})
     routes.defaults[stage_modules().find_type(type)->number] = output;
   return routes;
@@ -107,14 +107,14 @@ void Pipelines::send_request(const Gateway& gateway) {
 
 void Pipelines::attempt(const Gateway& gateway, StepNumber request) {
   const Step& step = oracle_.step(request);
-  lanes::Message message = message_to(step.entity, step.body);
+  engine::Message message = message_to(step.entity, step.body);
   if (step.has_key) message.request_id = "key " + std::to_string(step.rival == 0 ? request : step.rival);
-  if (step.wants_receipt) message.receipt = lanes::Receipt::processed;
+  if (step.wants_receipt) message.receipt = engine::Receipt::processed;
   const std::uint64_t number = ++attempt_count_;
   const std::string name = "attempt " + std::to_string(number) + " of request " + std::to_string(request);
   options_.trace(name + " for " + step.entity + (step.wants_receipt ? ", a tell" : "") + ", " +
                  std::to_string(step.timeout_ms) + " ms, " + message.request_id + ": " + step.body);
-  message.on_reply = [this, number, name](const Result<lanes::Reply>& reply) {
+  message.on_reply = [this, number, name](const Result<engine::Reply>& reply) {
     const auto open = open_.extract(number);
     if (open.empty()) return options_.oracle.breach("one reply: " + name + " ends twice");
     const Gateway::State state = open.mapped().second.state();
@@ -139,8 +139,8 @@ std::string Pipelines::unfinished() const {
 
 void Pipelines::read_histories(const Gateway& gateway) {
   for (const std::string& entity : maker_.durable_entities()) {
-    lanes::Message message = message_to(entity, "read");
-    message.on_reply = [this, entity](const Result<lanes::Reply>& reply) {
+    engine::Message message = message_to(entity, "read");
+    message.on_reply = [this, entity](const Result<engine::Reply>& reply) {
       if (!reply) return;
       histories_[entity] = reply.value().body;
       unread_.erase(entity);

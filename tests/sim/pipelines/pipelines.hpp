@@ -23,14 +23,14 @@ inline constexpr std::size_t flood_record_bytes = 512 * 1024;
 // With the module "stages", loaded once.
 const modules::Registry& stage_modules();
 // Sends the dead letters of all its types to that output.
-lanes::DeadLetterRoutes routes_to(lanes::OutputIndex output);
+engine::DeadLetterRoutes routes_to(engine::OutputIndex output);
 
 // One incarnation of a host, as a client sees it.
 struct Gateway {
   enum class State : std::uint8_t { steady, leaving, gone };
 
   // Fills in the deadline. False where the host refuses the message.
-  std::function<bool(lanes::Message& message, std::int64_t timeout_ms)> put;
+  std::function<bool(engine::Message& message, std::int64_t timeout_ms)> put;
   std::function<State()> state;  // also after the host has gone
 };
 

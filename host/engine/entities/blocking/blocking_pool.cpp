@@ -11,7 +11,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -86,4 +86,4 @@ void BlockingPool::loop(Worker& worker) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

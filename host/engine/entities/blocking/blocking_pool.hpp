@@ -21,7 +21,7 @@
 #include "host/engine/counters/turn_watch.hpp"
 #include "host/engine/entities/blocking/blocking_turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Counts one lane's work that waits for a pool thread. Only that lane writes the counters.
 struct alignas(64) BlockingCounters {
@@ -85,4 +85,4 @@ class BlockingPool {
   std::atomic<bool> draining_{false};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/engine/counters/counters.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -59,4 +59,4 @@ void BlockingPort::waits_no_more(std::size_t bytes) {
   counters().waiting_bytes.store(waiting_bytes_ -= bytes, std::memory_order_relaxed);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

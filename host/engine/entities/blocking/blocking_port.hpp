@@ -13,7 +13,7 @@
 #include "host/engine/entities/blocking/blocking_pool.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class BlockingPort {
  public:
@@ -80,4 +80,4 @@ class BlockingPort {
   std::size_t waiting_bytes_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/turns/last_turn.hpp"
 #include "host/modules/bounded_writer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -81,9 +81,9 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
     }
     turn.enter(phase);
   }
-  call_start_ns = lanes::steady_ns();
+  call_start_ns = engine::steady_ns();
   status = turn.outcome(call(*type, slot, turn.abi()));
-  call_end_ns = lanes::steady_ns();
+  call_end_ns = engine::steady_ns();
   if (status != SHOAL_STATUS_OK) {
     turn.roll_back();
     if (status == SHOAL_STATUS_UNDECODABLE && !input) status = SHOAL_STATUS_FAILED;
@@ -125,4 +125,4 @@ void BlockingTurn::last_turn(shoal_stop_reason reason, TurnWatch& watch) {
   left = true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

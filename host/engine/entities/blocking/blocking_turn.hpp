@@ -23,7 +23,7 @@
 #include "host/engine/turns/owned_input.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Suffices for a state of 512 KiB, whose JSON may be six times as large.
 inline constexpr std::size_t description_bytes_max = 4 * 1024 * 1024;
@@ -107,4 +107,4 @@ struct BlockingTurn {
   void last_turn(shoal_stop_reason reason, TurnWatch& watch);
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -287,4 +287,4 @@ void PoolTurns::describe(std::string_view id, OnDescribed done) {
   waiting_.add_own(*entity, std::move(done));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

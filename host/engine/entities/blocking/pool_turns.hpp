@@ -16,7 +16,7 @@
 #include "host/engine/entities/timers/own_turns.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class PoolTurns {
  public:
@@ -65,4 +65,4 @@ class PoolTurns {
   ShardStop& stop_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

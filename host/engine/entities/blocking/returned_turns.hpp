@@ -14,7 +14,7 @@
 #include "host/engine/entities/blocking/blocking_turn.hpp"
 #include "host/engine/messages/inbox.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReturnedTurns {
  public:
@@ -38,4 +38,4 @@ class ReturnedTurns {
   moodycamel::ConcurrentQueue<std::unique_ptr<BlockingTurn>> turns_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

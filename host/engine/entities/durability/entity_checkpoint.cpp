@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -178,4 +178,4 @@ void EntityCheckpoint::append_state(const journal::SharedState& state, const Che
   snapshots_.append_checked(check->turn, state, check->stuck);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

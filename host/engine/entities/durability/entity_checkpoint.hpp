@@ -18,7 +18,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityCheckpoint {
  public:
@@ -94,4 +94,4 @@ class EntityCheckpoint {
   Progress progress_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

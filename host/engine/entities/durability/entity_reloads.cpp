@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void EntityReloads::add(std::string_view id) {
   to_reload_.emplace(id);
@@ -43,4 +43,4 @@ void EntityReloads::finish(const std::function<void(const std::string&)>& reload
   enlist();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 #include "host/engine/entities/memory/inactive_states.hpp"
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityReloads {
  public:
@@ -61,4 +61,4 @@ class EntityReloads {
   std::uint64_t puts_ = 0;  // the value of StoredStates::puts when the last reload ended
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

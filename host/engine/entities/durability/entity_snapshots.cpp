@@ -6,7 +6,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 bool EntitySnapshots::is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const {
   const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
@@ -187,4 +187,4 @@ void EntitySnapshots::append_again(Turn& turn, const Entity& entity) {
   turn.set_tag(journal.number_emits());
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntitySnapshots {
  public:
@@ -86,4 +86,4 @@ class EntitySnapshots {
   std::optional<std::uint32_t> copy_version_;  // nullopt if `copy_` is not valid
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

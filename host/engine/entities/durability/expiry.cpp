@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -53,4 +53,4 @@ bool Expiry::is_in_use(std::string_view id) const {
          (holds_what_waits(attachment->mode) || attachment->has_queued() || !attachment->stash.empty());
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Expiry {
  public:
@@ -40,4 +40,4 @@ class Expiry {
   EntityLife& life_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -54,4 +54,4 @@ std::size_t FeedLoader::apply(std::string_view id, const Result<std::string>& js
   return loaded_bytes_per_state + (json ? json.value().size() : 0);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/entities/memory/inactive_states.hpp"
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class FeedLoader {
  public:
@@ -45,4 +45,4 @@ class FeedLoader {
   std::optional<std::string> refreshed_;  // during a refresh, the last id that has been described
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -461,4 +461,4 @@ void Recovery::clear() {
   erased_at_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -24,7 +24,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Recovery {
  public:
@@ -124,4 +124,4 @@ class Recovery {
   std::unordered_map<std::string, journal::Sequence> erased_at_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

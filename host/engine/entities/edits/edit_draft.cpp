@@ -13,7 +13,7 @@
 #include "host/modules/bounded_writer.hpp"
 #include "host/modules/logged_error.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using management::Edit;
@@ -194,4 +194,4 @@ Result<EditDraft> draft_row(Turn& turn, const Edit& edit, const EditOptions& opt
   return decide_edit(before, after, edit, options);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/api/edits.hpp"
 #include "host/engine/entities/replacement/state_transfer.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // An edit that is valid, but not yet applied.
 struct EditDraft {
@@ -32,4 +32,4 @@ Result<EditDraft> draft_state(Turn& turn, const FormerState& former, const manag
 // Changes the row as a part of `turn`, which the caller then records or rolls back.
 Result<EditDraft> draft_row(Turn& turn, const management::Edit& edit, const management::EditOptions& options);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

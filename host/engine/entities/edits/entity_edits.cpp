@@ -8,7 +8,7 @@
 #include "host/engine/entities/replacement/constructor_turn.hpp"
 #include "host/engine/turns/turn_capture.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using management::Edit;
@@ -288,4 +288,4 @@ void EntityEdits::install(Turn& constructor, Entity* entity, const journal::Read
   if (needs_.context.policy.remembers()) journal.remembered().start_again(state.entity, hash);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/entities/edits/edit_draft.hpp"
 #include "host/engine/entities/entity_life.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using OnEdited = management::Callback<management::EditOutcomes>;
 
@@ -83,4 +83,4 @@ class EntityEdits {
   std::list<Fetch> fetches_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // `description` is the output of the module's `describe`. Unlike the stored bytes, it does not change when an
 // entity with an old state version is activated. The result has 16 hexadecimal digits.
@@ -16,4 +16,4 @@ inline std::string etag_of(std::string_view description) {
   return fmt::format("{:016x}", hash_of(description));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void CircuitBreaker::queued() {
   if (state_ == State::counting) rejections_ -= std::exchange(on_arrival_, 0);
@@ -48,4 +48,4 @@ void CircuitBreaker::close() {
   if (state_ != State::disarmed) state_ = State::idle;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -19,7 +19,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct BreakerPolicy {
   std::uint32_t rejections_max = 0;  // 0 turns the breaker off
@@ -76,4 +76,4 @@ class CircuitBreaker {
   std::int64_t due_ms_ = 0;  // `probe_interval_ms` after the breaker opened or the probe began
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

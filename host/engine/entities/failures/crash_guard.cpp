@@ -9,7 +9,7 @@
 #include "host/engine/turns/turn_identity.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::string why_suspended(std::string_view type) {
   return fmt::format(
@@ -130,4 +130,4 @@ bool CrashGuard::bars(std::string_view id, const modules::EntityType& type) cons
       barred_, [&](const Crash& crash) { return crash.entity == id && crash.file == module_file_of(type); });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -20,7 +20,7 @@
 #include "host/engine/turns/turn.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::string_view why_crashed = "a host crashed while handling it, so it is not run again";
 inline constexpr std::string_view why_parked_by_configuration =
@@ -118,4 +118,4 @@ class CrashGuard {
   std::set<std::uint64_t> matched_;  // the crashes whose unnumbered message has been refused
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

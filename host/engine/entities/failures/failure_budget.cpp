@@ -6,7 +6,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/detail/utf8.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -104,4 +104,4 @@ void FailureBudget::list_parked(std::string_view after,
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -25,7 +25,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class OnFailure : std::uint8_t { stop, restart, park };
 
@@ -112,4 +112,4 @@ class FailureBudget {
   std::uint64_t parks_refused_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

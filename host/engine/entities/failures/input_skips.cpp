@@ -8,7 +8,7 @@
 #include "host/engine/turns/dead_letter_record.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -118,4 +118,4 @@ TurnResult InputSkips::reject(Turn& turn, const Entity& entity) const {
   return {DeadLetterReason::skipped};
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

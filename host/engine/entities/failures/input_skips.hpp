@@ -11,7 +11,7 @@
 #include "host/engine/counters/blockage.hpp"
 #include "host/engine/entities/failures/turn_retries.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct InputSkips {
   // Adds at most `limit` retried turns, and as many stashes, the oldest stash first.
@@ -29,4 +29,4 @@ struct InputSkips {
   const TurnRetries& retries;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "shoal/detail/utf8.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, OwnedInput input,
                                  Cause cause) const {
@@ -44,4 +44,4 @@ void TurnRetries::end(const Entity& entity, Attachment& attachment) const {
   context_.retrying().errors.erase(std::string(entity.id()));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,7 +13,7 @@
 #include "host/engine/entities/timers/entity_timers.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class TurnRetries {
  public:
@@ -38,4 +38,4 @@ class TurnRetries {
   const WaitingTurns& waiting_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

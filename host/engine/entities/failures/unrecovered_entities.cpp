@@ -7,7 +7,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::string with_another_module(std::string_view why) {
   return fmt::format("{}: load a module that can read it", why);
@@ -49,4 +49,4 @@ void UnrecoveredEntities::cannot_checkpoint(std::string_view id, std::string_vie
       context_.type->name, context_.id.value, id, why);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

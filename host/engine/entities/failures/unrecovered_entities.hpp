@@ -14,7 +14,7 @@
 #include "host/engine/entities/failures/failure_budget.hpp"
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the reason `why`, extended with advice on what the operator should do next.
 std::string with_another_module(std::string_view why);
@@ -65,4 +65,4 @@ class UnrecoveredEntities {
   std::unordered_map<std::string, std::uint64_t> only_in_log_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

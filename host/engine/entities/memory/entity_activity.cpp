@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -41,4 +41,4 @@ void EntityActivity::set_active_max(std::optional<std::uint32_t> limit, const Sh
   note_over_limit();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/eviction/eviction.hpp"
 #include "host/engine/eviction/idle_sweep.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityActivity {
  public:
@@ -67,4 +67,4 @@ class EntityActivity {
   bool is_listed_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

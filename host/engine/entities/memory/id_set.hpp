@@ -12,7 +12,7 @@
 #include "host/base/hash_index.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class IdSet {
  public:
@@ -48,4 +48,4 @@ class IdSet {
   Index index_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

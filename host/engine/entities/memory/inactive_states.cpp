@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -181,4 +181,4 @@ void InactiveStates::clear() {
   stored_.clear();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

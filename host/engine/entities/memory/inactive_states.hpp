@@ -20,7 +20,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "journal/lane_store.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class InactiveStates {
  public:
@@ -134,4 +134,4 @@ class InactiveStates {
   std::size_t awaited_ = 0;  // the wanted states that have not arrived
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -57,4 +57,4 @@ bool Passivation::passivate(Turn& turn, Entity& entity) {
   return true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

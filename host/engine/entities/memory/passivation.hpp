@@ -13,7 +13,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/entities/shard_entities.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Passivation {
  public:
@@ -50,4 +50,4 @@ class Passivation {
   EntityLife& life_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

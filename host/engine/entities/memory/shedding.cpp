@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void Shedding::count(std::vector<Shard*> shards, std::uint32_t now_tick, OnCensus done) {
   *this = {};
@@ -79,4 +79,4 @@ void Shedding::shed_step(Turn& turn, const LaneClock& clock) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/eviction/idle_census.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct ShedCandidates {
   IdleCensus idle;
@@ -60,4 +60,4 @@ class Shedding {
   Shed on_shed_;        // empty unless entities are being passivated
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -211,4 +211,4 @@ std::vector<std::string> StoredStates::ids(std::size_t limit) const {
   return found;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

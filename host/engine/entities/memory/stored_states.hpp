@@ -28,7 +28,7 @@
 #include "host/engine/entities/memory/id_set.hpp"
 #include "journal/lane_store.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class StoredStates {
  public:
@@ -192,4 +192,4 @@ class StoredStates {
   std::vector<std::uint64_t> unstamped_;  // the positions of the states that were put since the last stamp
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

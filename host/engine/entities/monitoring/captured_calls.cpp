@@ -5,7 +5,7 @@
 
 #include "host/engine/turns/turn_capture.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -66,4 +66,4 @@ void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity
   next.call = captured_call(*next.capture, next.turn, std::move(next.call));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "host/engine/entities/replacement/turn_reruns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // See EntityWatches::begin.
 std::shared_ptr<TurnCapture> begin_capture(const ShardContext& context, const Turn& turn,
@@ -20,4 +20,4 @@ Handled handle_watched(const ShardContext& context, TurnReruns& reruns, Turn& tu
 // Gives `next` a capture if the entity is watched. PoolTurns ends that capture.
 void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity& entity, BlockingTurn& next);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

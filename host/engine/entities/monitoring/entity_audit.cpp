@@ -4,7 +4,7 @@
 #include "host/engine/turns/state_audit.hpp"
 #include "host/engine/turns/turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void begin_audit(const ShardContext& context, Turn& turn, Entity& entity) {
   StateAudit& audit = context.memory->audit;
@@ -25,4 +25,4 @@ void end_audit(const ShardContext& context, Turn& turn, const Handled& handled) 
     context.generations().usage(handled.entity->side()).changes_state_outside_events = true;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

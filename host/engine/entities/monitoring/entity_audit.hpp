@@ -4,10 +4,10 @@
 #include "host/engine/entities/replacement/turn_reruns.hpp"
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void begin_audit(const ShardContext& context, Turn& turn, Entity& entity);
 // Marks the entity's generation if the handler has changed the state outside of `apply`.
 void end_audit(const ShardContext& context, Turn& turn, const Handled& handled);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

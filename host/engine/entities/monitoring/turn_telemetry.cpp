@@ -3,7 +3,7 @@
 #include "host/engine/counters/span_queue.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -104,4 +104,4 @@ const TypeMemory::NamedMeter& TurnTelemetry::meter_of(TypeMemory& memory, const 
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/engine/entities/shard_context.hpp"
 #include "host/engine/turns/scheduled_turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // When a handler ran, on the steady clock.
 struct HandlerTime {
@@ -56,4 +56,4 @@ class TurnTelemetry {
   const NamedMeter& named_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ConstructorTurn {
  public:
@@ -33,4 +33,4 @@ class ConstructorTurn {
   Turn turn_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "host/engine/entities/replacement/constructor_turn.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Result<Entity*> EntitySwitch::switch_entity(const Turn& turn, Entity& entity) {
   ConstructorTurn constructor(context_, turn, entity.id());
@@ -76,4 +76,4 @@ Result<std::string> EntitySwitch::describe(const Turn& turn, const journal::Read
   return describe_state(constructor.get(), generations[other_side(side)], state);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -20,7 +20,7 @@
 #include "host/engine/entities/shard_entities.hpp"
 #include "host/engine/entities/timers/entity_timers.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Counts the entities that could not be switched, and lists the first few.
 struct StuckEntities {
@@ -78,4 +78,4 @@ class EntitySwitch {
   bool has_strays_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

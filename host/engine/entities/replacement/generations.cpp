@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 std::shared_ptr<const modules::KnownType> known_type_of(const modules::Rollout& rollout,
                                                         const modules::KnownType* former) {
@@ -76,4 +76,4 @@ const modules::EntityType& Generations::with_newest_state() const {
   return (*this)[is_new ? new_side() : old_side_];
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

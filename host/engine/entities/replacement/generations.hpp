@@ -20,7 +20,7 @@
 #include "host/engine/entities/entity_table.hpp"
 #include "host/modules/rollout.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Returns the type as senders see it during a rollout, with the messages of both generations. The result does
 // not keep a module loaded. `former` is the previous result, or null.
@@ -146,4 +146,4 @@ class Generations {
   Usage ended_;   // of the last generation that has left
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "host/engine/messages/lane_clock.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -208,4 +208,4 @@ void ShardRollout::report(RolloutProgress& progress) const {
   for (const StuckEntities* some : {&stuck_active_, &stuck_stored_}) progress.add_stuck(some->listed);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -21,7 +21,7 @@
 #include "host/engine/entities/durability/recovery.hpp"
 #include "host/engine/entities/entity_life.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ShardRollout {
  public:
@@ -94,4 +94,4 @@ class ShardRollout {
   StuckEntities stuck_stored_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

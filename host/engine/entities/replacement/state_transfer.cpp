@@ -11,7 +11,7 @@
 #include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -129,4 +129,4 @@ std::string why_not_loaded(const modules::EntityType& type, std::uint32_t versio
                      type.module_id, type.module_version, newest);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "journal/lane_store.hpp"
 #include "shoal/base/result.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The memory of an object, and the generation that the object belongs to.
 struct TypedSlot {
@@ -77,4 +77,4 @@ Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& 
 // Explains to users why a state of that version could not be loaded.
 std::string why_not_loaded(const modules::EntityType& type, std::uint32_t version);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/detail/utf8.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -255,4 +255,4 @@ std::string TurnReruns::example_of(const Turn& turn, std::string_view error) con
   return std::string(detail::utf8_prefix(text, Evidence::example_bytes_max));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/entities/handler_call.hpp"
 #include "host/engine/entities/replacement/entity_switch.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The outcome of a call into an entity's code, during which the entity may have moved in memory.
 struct Handled {
@@ -79,4 +79,4 @@ class TurnReruns {
   bool fails_on_both_ = false;  // set until `count_failure`
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

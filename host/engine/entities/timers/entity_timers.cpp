@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -118,4 +118,4 @@ void EntityTimers::postpone(const Turn& turn, const Entity& entity, Attachment& 
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

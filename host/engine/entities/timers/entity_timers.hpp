@@ -12,7 +12,7 @@
 
 #include "host/engine/entities/shard_context.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityTimers {
  public:
@@ -52,4 +52,4 @@ class EntityTimers {
   const ShardContext& context_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/entities/handler_call.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -158,4 +158,4 @@ void OwnTurns::note_stop_timeout(const Entity& entity) const {
       type.name);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/entities/timers/entity_timers.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class OwnTurns {
  public:
@@ -44,4 +44,4 @@ class OwnTurns {
   EntityLife& life_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "shoal/base/assert.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 // Four children share a cache line and a half, and the heap is half as deep as a binary one.
@@ -99,4 +99,4 @@ void TimerQueue::remove(std::uint32_t position) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

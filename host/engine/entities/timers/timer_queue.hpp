@@ -12,7 +12,7 @@
 #include "host/base/chunked_array.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Identifies a timer. `sequence` is never reused, and `slot` is the timer's index in the queue's `slots_`. A
 // default-constructed id matches no timer.
@@ -84,4 +84,4 @@ class TimerQueue {
   std::uint64_t next_sequence_ = 1;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

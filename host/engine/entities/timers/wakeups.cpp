@@ -13,7 +13,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -310,4 +310,4 @@ TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   return life_.own_ended(turn, entity, SHOAL_STATUS_OK);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -20,7 +20,7 @@
 #include "host/engine/entities/shard_entities.hpp"
 #include "host/engine/entities/waiting_turns.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Wakeups {
  public:
@@ -90,4 +90,4 @@ class Wakeups {
   std::int64_t last_request_ms_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

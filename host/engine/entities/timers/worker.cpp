@@ -6,7 +6,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "shoal/detail/utf8.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 Worker::Worker(ShardId shard, const FailurePolicy& policy)
     : id_(std::to_string(shard.value)),
@@ -36,4 +36,4 @@ std::string Worker::failure_text(std::int64_t now_ms) const {
                      reason_.empty() ? "the module gave no reason" : reason_);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

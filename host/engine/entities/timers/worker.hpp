@@ -17,7 +17,7 @@
 #include "host/engine/entities/failures/failure_budget.hpp"
 #include "shoal/base/ids.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class Worker {
  public:
@@ -60,4 +60,4 @@ class Worker {
   bool is_retired_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

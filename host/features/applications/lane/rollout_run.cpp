@@ -9,7 +9,7 @@
 
 #include "host/engine/outputs/lane_checkpoints.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -194,4 +194,4 @@ RolloutProgress RolloutRun::progress_of(const LaneType& type) const {
   return progress;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

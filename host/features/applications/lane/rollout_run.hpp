@@ -17,7 +17,7 @@
 #include "host/engine/inputs/read_aheads.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RolloutRun : public LanePart {
  public:
@@ -58,4 +58,4 @@ class RolloutRun : public LanePart {
   std::int64_t busy_slice_ns_ = 0;  // when a busy lane may run its next slice
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

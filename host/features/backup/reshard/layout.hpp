@@ -27,7 +27,7 @@ struct Layout {
 
   std::string type;  // the present name, which may differ from that of its log
   std::string partitioner;
-  std::shared_ptr<const lanes::Placement> placement;
+  std::shared_ptr<const engine::Placement> placement;
   std::uint32_t former_count = 0;
   bool keeps_function = false;      // it is certain that only the count changes
   bool is_repartitioned = false;    // it is certain that the function changes

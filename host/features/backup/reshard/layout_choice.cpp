@@ -88,7 +88,7 @@ class LayoutChoice {
  private:
   Layout layout_with(const std::string& partitioner, std::uint32_t shard_count) const {
     const std::string function = config::shard_function_of(config_, settings_.name, partitioner);
-    return {settings_.name, partitioner, lanes::Placement::of(shard_count, function).value(), type_.shards};
+    return {settings_.name, partitioner, engine::Placement::of(shard_count, function).value(), type_.shards};
   }
 
   const config::Config& config_;

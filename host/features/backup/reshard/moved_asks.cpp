@@ -16,7 +16,7 @@ void add_ask(Additions& additions, journal::LogShard shard, const journal::OpenA
 }
 
 // Returns the content of an open ask with another slot and message. Requires: it has both.
-std::string readdressed(std::string_view content, std::uint32_t slot, const lanes::EnvelopeParts& message) {
+std::string readdressed(std::string_view content, std::uint32_t slot, const engine::EnvelopeParts& message) {
   journal::FieldReader old(content);
   old.text();
   old.number();
@@ -24,10 +24,10 @@ std::string readdressed(std::string_view content, std::uint32_t slot, const lane
   old.signed_number();
   std::string bytes(content.substr(0, content.size() - old.rest().size()));
   old.number();
-  lanes::take_stored_ask(old);
-  lanes::FieldAppender fields(bytes);
+  engine::take_stored_ask(old);
+  engine::FieldAppender fields(bytes);
   fields.put(slot);
-  lanes::put_stored_ask(fields, message);
+  engine::put_stored_ask(fields, message);
   return bytes.append(old.rest());
 }
 
@@ -43,7 +43,7 @@ Result<void> MovedAsks::move(const ShardLedgers& asker, std::string_view seed, A
       identity = open.content;
       continue;
     }
-    lanes::OpenAsks::Recovered ask = lanes::read_open_ask(open.content);
+    engine::OpenAsks::Recovered ask = engine::read_open_ask(open.content);
     const Layout* receivers = ask.message ? layout_of(layouts_, ask.message->type) : nullptr;
     const bool moves = askers != nullptr || receivers != nullptr;
     if (moves && ask.retry.is_set()) {
@@ -64,12 +64,12 @@ Result<void> MovedAsks::move(const ShardLedgers& asker, std::string_view seed, A
         std::exchange(open.number, askers == nullptr ? open.number : ++next.last_number);
     std::string content(open.content);
     if (ask.message) {
-      lanes::EnvelopeParts& message = *ask.message;
-      const Id former{lanes::ask_session(identity, message.type, message.shard), ask.id.slot, number};
+      engine::EnvelopeParts& message = *ask.message;
+      const Id former{engine::ask_session(identity, message.type, message.shard), ask.id.slot, number};
       if (receivers != nullptr) SHOAL_TRYV(check_id(*receivers, message.id));
       if (receivers != nullptr) message.shard = receivers->home(message.id);
       const std::uint32_t slot = moves ? next.slots[{message.type, message.shard}]++ : ask.id.slot;
-      ids_[former] = {lanes::ask_session(next.identity, message.type, message.shard), open.number, slot};
+      ids_[former] = {engine::ask_session(next.identity, message.type, message.shard), open.number, slot};
       content = readdressed(open.content, slot, message);
     }
     if (moves) add_ask(additions, to, {open.number, open.timeout_ms, content});
@@ -79,30 +79,30 @@ Result<void> MovedAsks::move(const ShardLedgers& asker, std::string_view seed, A
 
 MovedAsks::Answer MovedAsks::translate(const journal::AskAnswer& answer) const {
   Answer moved{answer, std::string(answer.request), std::string(answer.body)};
-  if (moved.key.size() != sizeof(lanes::RequestKey)) return moved;
+  if (moved.key.size() != sizeof(engine::RequestKey)) return moved;
   char* const high = moved.key.data();
   char* const low = high + sizeof(std::uint64_t);
-  const lanes::RequestKey key{journal::load<std::uint64_t>(high), journal::load<std::uint64_t>(low)};
-  if (lanes::is_ask_key(key)) {
-    const auto id = ids_.find({key.high, lanes::slot_in(key), answer.check});
+  const engine::RequestKey key{journal::load<std::uint64_t>(high), journal::load<std::uint64_t>(low)};
+  if (engine::is_ask_key(key)) {
+    const auto id = ids_.find({key.high, engine::slot_in(key), answer.check});
     moved.is_needed = id != ids_.end();
     if (!moved.is_needed) return moved;
-    const lanes::RequestKey next = lanes::ask_key(id->second, lanes::hops_in(key));
+    const engine::RequestKey next = engine::ask_key(id->second, engine::hops_in(key));
     journal::store(high, next.high);
     journal::store(low, next.low);
     moved.fields.check = id->second.number;
   }
-  if (answer.state != static_cast<std::uint32_t>(lanes::RequestState::forwarded)) return moved;
+  if (answer.state != static_cast<std::uint32_t>(engine::RequestState::forwarded)) return moved;
   journal::FieldReader old(answer.body);
   const std::uint64_t flags = old.number();
-  std::optional<lanes::EnvelopeParts> forward = lanes::take_stored_ask(old);
+  std::optional<engine::EnvelopeParts> forward = engine::take_stored_ask(old);
   const Layout* receivers = forward ? layout_of(layouts_, forward->type) : nullptr;
   if (receivers == nullptr) return moved;
   forward->shard = receivers->home(forward->id);
   moved.body.clear();
-  lanes::FieldAppender fields(moved.body);
+  engine::FieldAppender fields(moved.body);
   fields.put(flags);
-  lanes::put_stored_ask(fields, *forward);
+  engine::put_stored_ask(fields, *forward);
   if (moved.body.size() > journal::answer_bytes_max) moved.body.clear();
   return moved;
 }

@@ -49,7 +49,7 @@ class MovedAsks {
 
   const Layouts& layouts_;
   std::map<journal::LogShard, Asker> askers_;  // by the imported log
-  std::map<Id, lanes::AskId> ids_;             // the new id of each open ask
+  std::map<Id, engine::AskId> ids_;            // the new id of each open ask
 };
 
 }  // namespace shoal::backup

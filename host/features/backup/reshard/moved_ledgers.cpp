@@ -13,7 +13,7 @@
 namespace shoal::backup {
 namespace {
 
-using Position = lanes::SourcePositions::Position;
+using Position = engine::SourcePositions::Position;
 
 constexpr std::size_t items_per_record = 8 * 1024;
 // A recovery needs 8 bytes for each finished offset above an unfinished one.
@@ -32,7 +32,7 @@ class LedgerMover {
         if (position.partition.value < 0 || tells.sources.contains(position.source)) continue;
         std::set<std::uint32_t>& shards = readers[position.source];
         const auto partition = static_cast<std::uint32_t>(position.partition.value);
-        if (position.partition == lanes::placeholder_partition ||
+        if (position.partition == engine::placeholder_partition ||
             partition % layout_.former_count != one->file.shard.value)
           continue;
         const auto unfinished = tells.unfinished.find({type_, position.source, position.partition});
@@ -43,7 +43,7 @@ class LedgerMover {
     }
     for (const auto& [source, shards] : readers) {
       for (std::uint32_t shard = 0; shard < layout_.shard_count(); ++shard) {
-        if (!shards.contains(shard)) add(shard, {source, lanes::placeholder_partition, Offset{0}, {}, {}});
+        if (!shards.contains(shard)) add(shard, {source, engine::placeholder_partition, Offset{0}, {}, {}});
       }
     }
     return success();
@@ -74,7 +74,7 @@ class LedgerMover {
 
   // A letter's id does not say which entity it is for, so each shard gets all marks.
   Result<void> move_letters(journal::Sequence first) {
-    std::map<ShardId, lanes::PendingEmits> retained;
+    std::map<ShardId, engine::PendingEmits> retained;
     std::uint32_t count = 0;
     for (ShardLedgers* one : former_) {
       for (one->letters.begin_walk(); one->letters.is_walking();) {
@@ -87,11 +87,12 @@ class LedgerMover {
         const ShardId shard = shard_of(letter, one->file.shard);
         // The emit id is unique only within its former log.
         const journal::EmitId id{first, count++};
-        if (lanes::emit_id_of(letter.record))
+        if (engine::emit_id_of(letter.record))
           *letter.record.headers.back().second += fmt::format("/{}/{}", id.sequence.value, id.index);
         std::vector<journal::Header> headers;
-        const journal::PendingEmit emit{id, lanes::emit_of(letter, headers)};
-        lanes::PendingEmits& merged = retained.try_emplace(shard, layout_.type, shard, nullptr).first->second;
+        const journal::PendingEmit emit{id, engine::emit_of(letter, headers)};
+        engine::PendingEmits& merged =
+            retained.try_emplace(shard, layout_.type, shard, nullptr).first->second;
         if (merged.are_letters_full()) {
           return error(
               ErrorCode::refused,
@@ -108,10 +109,10 @@ class LedgerMover {
 
   void move_crashes() {
     for (const ShardLedgers* one : former_) {
-      for (lanes::Crash crash : one->crashes.all()) {
+      for (engine::Crash crash : one->crashes.all()) {
         crash.shard = crash.entity.empty() ? ShardId{crash.shard.value % layout_.shard_count()}
                                            : layout_.home(crash.entity);
-        additions_.add({type_, crash.shard}, journal::Crashes{lanes::encode_crash(crash), {}});
+        additions_.add({type_, crash.shard}, journal::Crashes{engine::encode_crash(crash), {}});
       }
     }
   }
@@ -139,16 +140,16 @@ class LedgerMover {
   }
 
   // The shard that a replay or a discard of the letter will address.
-  ShardId shard_of(const lanes::RetainedEmit& retained, ShardId former) const {
-    const std::optional<lanes::Letter> letter = lanes::read_letter(retained.record);
-    const bool is_for_entity = letter && letter->kind != lanes::LetterKind::emit && !letter->id.issuer();
+  ShardId shard_of(const engine::RetainedEmit& retained, ShardId former) const {
+    const std::optional<engine::Letter> letter = engine::read_letter(retained.record);
+    const bool is_for_entity = letter && letter->kind != engine::LetterKind::emit && !letter->id.issuer();
     return is_for_entity ? layout_.home(letter->entity) : ShardId{former.value % layout_.shard_count()};
   }
 
   void add(std::uint32_t shard, const Position& position) {
-    const std::vector<journal::OffsetRange> ranges = lanes::ranges_of(position);
+    const std::vector<journal::OffsetRange> ranges = engine::ranges_of(position);
     std::vector<journal::SourceProgress> pieces;
-    lanes::add_progress(position, ranges, items_per_record, pieces);
+    engine::add_progress(position, ranges, items_per_record, pieces);
     for (const journal::SourceProgress& piece : pieces)
       additions_.add({type_, ShardId{shard}}, journal::CheckpointPart{{&piece, 1}, {}, {}});
   }

@@ -10,7 +10,7 @@
 namespace shoal::backup {
 namespace {
 
-using Window = lanes::TellWindows::Window;
+using Window = engine::TellWindows::Window;
 
 constexpr std::size_t block_bytes = 256 * 1024;  // unless one tell is larger
 
@@ -20,9 +20,9 @@ class TellMover {
       : layouts_(layouts), ledgers_(ledgers), additions_(additions) {}
 
   Result<MovedTells> run(const Manifest& manifest) {
-    std::map<std::uint32_t, std::string> types{{lanes::number_of_sink(lanes::forward_type), ""}};
+    std::map<std::uint32_t, std::string> types{{engine::number_of_sink(engine::forward_type), ""}};
     for (const journal::JournalType& type : manifest.types)
-      types.emplace(lanes::number_of_sink(type.name), type.name);
+      types.emplace(engine::number_of_sink(type.name), type.name);
     began_ms_ = manifest.created_ms;
     for (const auto& [shard, sender] : ledgers_) open_windows(*sender, types);
     for (const auto& [shard, sender] : ledgers_) {
@@ -49,7 +49,7 @@ class TellMover {
 
   // A window without tells is known only by its position.
   void open_windows(ShardLedgers& sender, const std::map<std::uint32_t, std::string>& types) {
-    for (const lanes::SourcePositions::Position& position : sender.positions.logged().all()) {
+    for (const engine::SourcePositions::Position& position : sender.positions.logged().all()) {
       const auto type = types.find(position.source);
       if (type != types.end() && position.partition.value >= 0 && position.partition.value <= UINT16_MAX)
         sender.tells.window_of(type->second, ShardId{static_cast<std::uint32_t>(position.partition.value)},
@@ -93,7 +93,7 @@ class TellMover {
   void acknowledge(journal::LogShard sender, const Window& window) {
     const auto next = static_cast<std::int64_t>(window.next());
     const journal::SourceProgress progress{
-        {lanes::number_of_sink(window.type), static_cast<std::int32_t>(window.shard.value), next - 1, next,
+        {engine::number_of_sink(window.type), static_cast<std::int32_t>(window.shard.value), next - 1, next,
          window.began_ms},
         {}};
     additions_.add(sender, journal::CheckpointPart{{&progress, 1}, {}, {}});
@@ -109,7 +109,7 @@ class TellMover {
                    "have, and export again",
                    layout.type, tell.sender_id);
     }
-    const lanes::ForwardedRecord forwarded(tell.body.value_or(""));
+    const engine::ForwardedRecord forwarded(tell.body.value_or(""));
     MovedTells::Unfinished& unfinished =
         moved_.unfinished[{type, forwarded.source_number(), Partition{forwarded.record().partition}}];
     unfinished.offsets.insert(Offset{forwarded.record().offset});
@@ -123,14 +123,14 @@ class TellMover {
     Block& block = found->second;
     if (is_new && !layouts_.contains(route.sender.type)) {
       const auto& windows = ledgers_.at(route.sender)->tells.all();
-      if (const auto known = windows.find({lanes::number_of_sink(route.type), route.shard});
+      if (const auto known = windows.find({engine::number_of_sink(route.type), route.shard});
           known != windows.end())
         block = {known->second.began_ms, known->second.next()};
     }
     journal::FieldSize size;
     journal::put_tell(size, tell);
     if (block.tells.size() + size.bytes() > block_bytes) flush(route, block);
-    lanes::FieldAppender fields(block.tells);
+    engine::FieldAppender fields(block.tells);
     journal::put_tell(fields, tell);
     ++block.count;
   }

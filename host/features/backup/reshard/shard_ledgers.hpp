@@ -36,13 +36,13 @@ struct ShardLedgers {
   void recovered();
 
   const ExportedLog file;
-  const lanes::LogOwnership no_ownership{{}};
-  lanes::Positions positions{no_ownership};
-  lanes::TellWindows tells{file.type, positions.logged(), {}};
-  lanes::PendingEmits emits{file.type, file.shard, nullptr};
-  lanes::OpenAsks asks;
-  lanes::LetterLedger letters;
-  lanes::CrashList crashes;
+  const engine::LogOwnership no_ownership{{}};
+  engine::Positions positions{no_ownership};
+  engine::TellWindows tells{file.type, positions.logged(), {}};
+  engine::PendingEmits emits{file.type, file.shard, nullptr};
+  engine::OpenAsks asks;
+  engine::LetterLedger letters;
+  engine::CrashList crashes;
   journal::Watermarks watermarks;
   bool is_transactional = false;  // its emits are exactly-once output
 };

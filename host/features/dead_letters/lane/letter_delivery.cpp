@@ -9,7 +9,7 @@
 
 #include "cluster/version.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t letter_request_bytes = 128 * 1024;  // unless one letter is larger
@@ -175,4 +175,4 @@ void deliver_letters(LetterDelivery delivery) {
   std::make_shared<LetterRequests>(std::move(to_issuers))->start({});
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "host/engine/turns/catalogue.hpp"
 #include "host/features/dead_letters/lane/letter_wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct LetterResult {
   LetterOutcome outcome = LetterOutcome::retry;
@@ -43,4 +43,4 @@ std::string issuing_type(const Letter& letter);
 // one. To keep the order, submit such letters again before, or together with, any later ones. [any-thread]
 void deliver_letters(LetterDelivery delivery);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/engine/turns/dead_letter_record.hpp"
 #include "host/engine/turns/record_time.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t letter_jobs_bytes_max = 16 * 1024 * 1024;
@@ -356,4 +356,4 @@ void LetterRun::tick() {
   std::erase_if(flights_, [](const auto& flight) { return flight.second.letter.expired(); });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -21,7 +21,7 @@
 #include "host/engine/turns/replayed_letter.hpp"
 #include "host/features/dead_letters/lane/letter_wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class LetterRun : public LanePart {
  public:
@@ -80,4 +80,4 @@ class LetterRun : public LanePart {
   std::set<LetterId> late_failures_;  // letters that have failed again after their request was answered
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

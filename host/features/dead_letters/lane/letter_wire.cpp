@@ -4,7 +4,7 @@
 
 #include "host/engine/messages/stored_message.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 void put_optional_text(FieldAppender& fields, const std::optional<std::string>& text) {
@@ -73,4 +73,4 @@ std::optional<std::vector<LetterOutcome>> decode_letter_outcomes(std::string_vie
   return outcomes;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 
 #include "host/engine/turns/letter.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 enum class LetterAction : std::uint8_t { check, replay, discard };
 
@@ -46,4 +46,4 @@ std::optional<LetterRequest> decode_letter_request(std::string_view bytes);
 std::string encode_letter_outcomes(std::span<const LetterOutcome> outcomes);
 std::optional<std::vector<LetterOutcome>> decode_letter_outcomes(std::string_view bytes);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -74,4 +74,4 @@ void LaneGauges::tick() {
       static_cast<std::uint64_t>(ctx_.pacer.queued_ns(durable_.polled_ns()) / ns_per_ms);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

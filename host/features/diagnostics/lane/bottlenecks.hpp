@@ -9,7 +9,7 @@
 #include "host/engine/outputs/outflow.hpp"
 #include "host/engine/shards/durable_shards.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Sets PartitionCounters::bottleneck, and resets LanePartition::was_empty.
 void publish_bottlenecks(const LaneSources& sources, Outflow& outflow);
@@ -29,4 +29,4 @@ class LaneGauges : public LanePart {
   const DurableShards& durable_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

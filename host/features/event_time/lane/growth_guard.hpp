@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class GrowthGuard {
  public:
@@ -46,4 +46,4 @@ class GrowthGuard {
   std::int64_t asked_ns_ = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

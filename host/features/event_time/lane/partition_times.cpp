@@ -5,7 +5,7 @@
 #include "host/engine/partitions/partition_time.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -84,4 +84,4 @@ void tick_partition_times(const LaneSources& sources, const WatermarkBoard::Tabl
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,11 +6,11 @@
 #include "host/engine/counters/watermark_board.hpp"
 #include "host/engine/inputs/lane_sources.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Advances the watermarks of idle partitions, exempts records from alignment where it would cause a deadlock,
 // and publishes the counters. Call it at each tick.
 void tick_partition_times(const LaneSources& sources, const WatermarkBoard::Table& board,
                           std::int64_t wall_ms);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/engine/partitions/partition_time.hpp"
 #include "host/features/event_time/lane/partition_times.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -361,4 +361,4 @@ void WatermarkRun::tick() {
   ctx_.watermarks->show(ctx_.options.index, std::move(statuses));
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/outputs/outflow.hpp"
 #include "host/features/event_time/lane/growth_guard.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class WatermarkRun : public LanePart {
  public:
@@ -70,4 +70,4 @@ class WatermarkRun : public LanePart {
   bool is_stale_ = false;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ExpiryClock {
  public:
@@ -36,4 +36,4 @@ class ExpiryClock {
   std::int64_t previous_offset_ns_ = INT64_MAX;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

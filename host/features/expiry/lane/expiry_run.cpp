@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -118,4 +118,4 @@ bool ExpiryRun::run_jobs() {
   return worked;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

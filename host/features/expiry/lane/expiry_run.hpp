@@ -16,7 +16,7 @@
 #include "host/features/expiry/lane/expiry_clock.hpp"
 #include "host/features/expiry/lane/input_report.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ExpiryRun : public LanePart {
  public:
@@ -54,4 +54,4 @@ class ExpiryRun : public LanePart {
   std::vector<Job> jobs_;  // at most one for each shard
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

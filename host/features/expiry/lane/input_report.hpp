@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct InputReport {
   struct OfType {
@@ -32,4 +32,4 @@ struct InputReport {
   std::int64_t tell_age_ms = 0;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "host/engine/inputs/inspection.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -129,4 +129,4 @@ void show_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_v
   describe_entity(ctx, outflow, shard, id, std::move(add_state), stored);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@ namespace shoal::management {
 struct EntityState;
 }
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using OnShown = std::function<void(Result<management::EntityState>)>;
 
@@ -20,4 +20,4 @@ using OnShown = std::function<void(Result<management::EntityState>)>;
 void show_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnShown done,
                  const journal::ReadState* stored = nullptr);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "host/engine/inputs/inspection.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -234,4 +234,4 @@ std::deque<EntityScan::Line> EntityScan::take_lines() {
   return std::move(lines_);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

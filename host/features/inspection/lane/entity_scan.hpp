@@ -17,7 +17,7 @@
 #include "host/engine/entities/shard.hpp"
 #include "journal/state_store.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityScan {
  public:
@@ -93,4 +93,4 @@ class EntityScan {
   std::shared_ptr<std::optional<Result<std::string>>> from_pool_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/engine/outputs/commit_wait.hpp"
 #include "host/features/inspection/lane/entity_scan.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -52,4 +52,4 @@ bool ScanRun::run_slice() {
   return worked;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

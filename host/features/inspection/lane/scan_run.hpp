@@ -10,7 +10,7 @@
 #include "host/engine/context/lane_part.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class EntityScan;
 
@@ -42,4 +42,4 @@ class ScanRun : public LanePart {
   std::deque<Job> jobs_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "host/engine/outputs/commit_wait.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // A type that is suspended after crashes can be edited, since a state may be their cause.
@@ -68,4 +68,4 @@ void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_
                      });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Calls `done` once the outcomes are committed. Errors: unavailable or overloaded if nothing was changed, for
 // example because `shard` is null, and unreachable if the outcomes are unknown.
@@ -20,4 +20,4 @@ using OnErased = std::function<void(Result<void>)>;
 // unreachable if the outcome is unknown.
 void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

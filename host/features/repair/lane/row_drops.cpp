@@ -6,7 +6,7 @@
 
 #include "host/engine/outputs/lane_checkpoints.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void RowDrops::add(TypeNumber type, const std::string& collection, std::uint64_t rollout) {
   const LaneType* found = ctx_.shards.find(type);
@@ -51,4 +51,4 @@ bool RowDrops::drop_some(Shard& shard, const std::string& prefix, Drop& drop) {
   return rows_left == 0 || entities.size() == entities_a_step;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "host/engine/context/lane_part.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class RowDrops : public LanePart {
  public:
@@ -35,4 +35,4 @@ class RowDrops : public LanePart {
   std::map<std::tuple<TypeNumber, ShardId, std::string>, Drop> drops_;  // the text is the keys' prefix
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

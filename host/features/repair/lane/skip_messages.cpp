@@ -11,7 +11,7 @@
 #include "host/engine/outputs/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -206,4 +206,4 @@ void skip_tells(SkipScope& scope, const BlockageName& name) {
   }
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "host/features/repair/lane/skip_scope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 void find_asks(const SkipScope& scope, BlockageSearch search, std::vector<Blockage>& found);
 SkipProgress inspect_asks(const SkipScope& scope, const BlockageName& name);
@@ -16,4 +16,4 @@ void find_tells(const SkipScope& scope, BlockageSearch search, std::vector<Block
 SkipProgress inspect_tells(const SkipScope& scope, const BlockageName& name);
 void skip_tells(SkipScope& scope, const BlockageName& name);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

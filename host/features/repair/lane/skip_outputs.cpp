@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -237,4 +237,4 @@ void skip_in_partition(SkipScope& scope, const BlockageName& name) {
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "host/features/repair/lane/skip_scope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // For the emits and dead letters in the shard's log.
 void find_logged_emits(const SkipScope& scope, std::vector<Blockage>& found);
@@ -19,4 +19,4 @@ void find_in_partitions(const LaneContext& ctx, const OutputSender& outputs, con
 SkipProgress inspect_in_partition(const SkipScope& scope, const BlockageName& name);
 void skip_in_partition(SkipScope& scope, const BlockageName& name);
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

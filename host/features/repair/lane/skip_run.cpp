@@ -6,7 +6,7 @@
 #include "host/features/repair/lane/skip_messages.hpp"
 #include "host/features/repair/lane/skip_outputs.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -136,4 +136,4 @@ void SkipRun::skip(TypeNumber type, const BlockageName& name, const Done& done) 
   });
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

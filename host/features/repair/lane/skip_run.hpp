@@ -10,7 +10,7 @@
 #include "host/engine/context/lane_part.hpp"
 #include "host/features/repair/lane/skip_scope.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class SkipRun : public LanePart {
  public:
@@ -40,4 +40,4 @@ class SkipRun : public LanePart {
   ReplyRun& replies_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

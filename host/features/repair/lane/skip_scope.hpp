@@ -12,7 +12,7 @@
 #include "host/engine/inputs/reply_run.hpp"
 #include "host/engine/turns/dead_letter_record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Whether to find only the blockages that deserve a health issue, which is cheap enough for each tick.
 enum class BlockageSearch : std::uint8_t { for_issues, all };
@@ -69,4 +69,4 @@ struct SkipScope {
   std::string obstacle{};
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/engine/inputs/inspection.hpp"
 #include "host/engine/inputs/reliable_tells.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -194,4 +194,4 @@ void SourceCommands::confirm_drained(TypeNumber type, ShardId number, const Done
   await_commit(ctx_, outflow_, shard, done);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

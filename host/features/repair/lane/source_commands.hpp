@@ -13,7 +13,7 @@
 #include "host/engine/inputs/lane_sources.hpp"
 #include "host/engine/outputs/outflow.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 struct PartitionState {
   std::string topic;
@@ -73,4 +73,4 @@ class SourceCommands : public LanePart {
   const LaneSources& sources_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -96,4 +96,4 @@ void ReplicaHomes::release(const Shard& shard) {
   for (const Waiting& waiting : pulls.mapped()) end(waiting, nullptr);
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

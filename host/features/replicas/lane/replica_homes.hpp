@@ -12,7 +12,7 @@
 #include "host/engine/inputs/message_run.hpp"
 #include "host/engine/replicas/pull_wire.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 inline constexpr std::int64_t pull_wait_ns = 1'000 * ns_per_ms;
 
@@ -45,4 +45,4 @@ class ReplicaHomes : public LanePart {
   std::map<ShardKey, std::vector<Waiting>> waiting_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/replicas.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -219,4 +219,4 @@ bool ReplicaRun::has_caught_up(const Shard& shard, std::uint32_t source_count) c
   return !is_behind && sources.size() + sources_.sources_without_partition(shard) >= source_count;
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -14,7 +14,7 @@
 #include "host/engine/inputs/message_run.hpp"
 #include "host/engine/replicas/replica_follower.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ReplicaRun : public LanePart {
  public:
@@ -61,4 +61,4 @@ class ReplicaRun : public LanePart {
   std::vector<std::shared_ptr<Followed>> followed_;  // outstanding pulls hold weak references
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "tests/unit/host/engine/gate.hpp"
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t queue_records = 8;
@@ -92,4 +92,4 @@ TEST_F(HeldLaneTest, TurnsThatEndMeanwhileAreTakenBackWhenThereIsRoom) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -13,12 +13,12 @@ namespace shoal::sim::crashes {
 
 namespace {
 
-using lanes::ns_per_ms;
+using engine::ns_per_ms;
 
 constexpr std::uint64_t deaths_max = 50;  // ends a crash loop
 
 std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) { return id.data[id.size - 1] % shards; }
-lanes::TypeNumber mine() { return journal::type_number("mine"); }
+engine::TypeNumber mine() { return journal::type_number("mine"); }
 CrashWorld& world_at(void* state) { return *static_cast<CrashWorld*>(state); }
 
 }  // namespace
@@ -83,11 +83,11 @@ shoal_status CrashWorld::crash() {
   if (frozen_ || ++deaths_ > deaths_max) return SHOAL_STATUS_OK;
   freeze();
   if (!options_.sends_notices) return SHOAL_STATUS_OK;
-  lanes::CrashView running = lanes::running_code(lane_->turn_watch()).value();
+  engine::CrashView running = engine::running_code(lane_->turn_watch()).value();
   running.process = process_;
   running.unix_ms = now_ns_ / ns_per_ms;
-  lanes::FieldAppender fields(notice_);
-  lanes::put_crash(fields, running);
+  engine::FieldAppender fields(notice_);
+  engine::put_crash(fields, running);
   return SHOAL_STATUS_OK;
 }
 
@@ -110,13 +110,13 @@ void CrashWorld::start_host() {
   sender_.emplace(
       MemorySender::Options{&topics_, &chance_, false,
                             [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
-  lanes::Lane::Options options;
+  engine::Lane::Options options;
   options.outputs = {{"letters", {}}};
   options.producer = &*sender_;
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+  options.make_reader = [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
   };
-  options.on_issue = [](const lanes::PartitionEvent&) {};
+  options.on_issue = [](const engine::PartitionEvent&) {};
   options.host_number = ++process_;
   options.crashes = &*board_;
   options.lease = std::chrono::milliseconds(50);
@@ -127,21 +127,21 @@ void CrashWorld::start_host() {
     world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * ns_per_ms ? 1 : 25) * ns_per_ms;
     world.sender_->go_on();
   };
-  lane_ = lanes::make_lane(std::move(options));
-  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
+  lane_ = engine::make_lane(std::move(options));
+  lane_->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
-  lanes::TypePlan type;
-  type.placement = std::make_shared<lanes::Placement>(2, shard_of);
+  engine::TypePlan type;
+  type.placement = std::make_shared<engine::Placement>(2, shard_of);
   type.type = std::make_shared<modules::EntityType>(nullptr, table_, this);
-  type.policy.durability = lanes::Durability::state;
+  type.policy.durability = engine::Durability::state;
   lane_->open_type(std::move(type));
-  lanes::SourcePlan source;
+  engine::SourcePlan source;
   source.type = mine();
   source.message = modules::message_number("do");
   source.commits = false;
   for (const std::int32_t partition : {0, 1}) {
-    source.partitions.push_back({"in", Partition{partition}, Offset{0}, lanes::OutputIndex{0},
-                                 std::make_shared<lanes::PartitionCounters>()});
+    source.partitions.push_back({"in", Partition{partition}, Offset{0}, engine::OutputIndex{0},
+                                 std::make_shared<engine::PartitionCounters>()});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());
 }
@@ -185,8 +185,8 @@ void CrashWorld::run_rounds(std::uint64_t rounds) {
     if (!chance_.once_in(8)) continue;
     // The control thread finds that the module is not on trial.
     const auto known = board_->list();
-    for (lanes::Crash decided : known->all()) {
-      if (std::exchange(decided.verdict, lanes::CrashVerdict::counted) == lanes::CrashVerdict::pending)
+    for (engine::Crash decided : known->all()) {
+      if (std::exchange(decided.verdict, engine::CrashVerdict::counted) == engine::CrashVerdict::pending)
         board_->merge(decided);
     }
   }
@@ -199,18 +199,18 @@ void CrashWorld::settle() {
 
 std::string CrashWorld::ask(const std::string& id, const std::string& body, const std::string& key) {
   std::optional<std::string> answer;
-  lanes::Message message;
+  engine::Message message;
   message.type = mine();
   message.shard = ShardId{shard_of(to_bytes(id), 2)};
   message.id = id;
   message.message = modules::message_number("do");
   message.body = body;
   message.request_id = key;
-  message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
-  message.on_reply = [&](Result<lanes::Reply> reply) {
+  message.deadline = engine::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
+  message.on_reply = [&](Result<engine::Reply> reply) {
     answer = frozen_ ? "" : reply ? reply.value().body : reply.error().message;
   };
-  auto batch = std::make_unique<lanes::MessageBatch>();
+  auto batch = std::make_unique<engine::MessageBatch>();
   add(*batch, message);
   SHOAL_ASSERT(lane_->put(batch));
   while (!answer) run_rounds(1);

@@ -43,7 +43,7 @@ class CrashWorld {
   void move();
 
   Chance& chance() { return chance_; }
-  lanes::CrashBoard& board() { return *board_; }
+  engine::CrashBoard& board() { return *board_; }
   // The hosts that turns have killed.
   std::uint64_t deaths() const { return deaths_; }
   // The distinct records in the dead-letter topic.
@@ -67,13 +67,13 @@ class CrashWorld {
   std::uint64_t deaths_ = 0;
   std::set<std::string> letters_;
   MemoryTopics topics_;
-  lanes::MemoryJournal journal_;
+  engine::MemoryJournal journal_;
   // The logs at the moment of the host's death. What the host does afterwards is discarded.
-  std::optional<std::map<journal::LogShard, lanes::MemoryJournal::Log>> frozen_;
+  std::optional<std::map<journal::LogShard, engine::MemoryJournal::Log>> frozen_;
   std::string notice_;
-  std::optional<lanes::CrashBoard> board_;
+  std::optional<engine::CrashBoard> board_;
   std::optional<MemorySender> sender_;
-  std::unique_ptr<lanes::Lane> lane_;
+  std::unique_ptr<engine::Lane> lane_;
 };
 
 }  // namespace shoal::sim::crashes

@@ -115,7 +115,7 @@ TEST(CrashWorld, TheCountMovesWithTheShard) {
     CrashWorld world({.seed = seed});
     EXPECT_TRUE(is_parked_at_third_crash(world));
     EXPECT_EQ(world.dead_letters(), 4U);
-    world.board().change([](lanes::CrashList& list) { list.unpark(journal::type_number("mine"), "a0"); });
+    world.board().change([](engine::CrashList& list) { list.unpark(journal::type_number("mine"), "a0"); });
     world.settle();
     world.move();
     EXPECT_EQ(world.ask("a0", "add"), "1");
@@ -134,7 +134,7 @@ TEST(CrashWorld, ASuspendedTypeKeepsItsRecordsUntilItIsResumed) {
   world.settle();
   EXPECT_EQ(world.deaths(), 5U);
   EXPECT_THAT(world.ask("b0", "add"), HasSubstr("shoal type resume mine"));
-  world.board().change([](lanes::CrashList& list) { list.resume(journal::type_number("mine")); });
+  world.board().change([](engine::CrashList& list) { list.resume(journal::type_number("mine")); });
   world.settle();
   EXPECT_EQ(world.deaths(), 6U);
   expect_traffic(world, records);

@@ -9,10 +9,10 @@ namespace shoal::sim::event_time {
 
 using enum TimeBug;
 
-std::vector<lanes::LanePartition*> partitions_of(lanes::Lane& lane, const TimePlan& plan) {
-  std::vector<lanes::LanePartition*> all;
-  for (lanes::SourceIndex source{0}; source.value < plan.topics.size(); ++source.value) {
-    lane.with_source(source, [&all](lanes::SourceReader& reader) {
+std::vector<engine::LanePartition*> partitions_of(engine::Lane& lane, const TimePlan& plan) {
+  std::vector<engine::LanePartition*> all;
+  for (engine::SourceIndex source{0}; source.value < plan.topics.size(); ++source.value) {
+    lane.with_source(source, [&all](engine::SourceReader& reader) {
       for (const auto& partition : reader.partitions()) {
         if (partition->time() != nullptr && partition->shard().is_open()) all.push_back(partition.get());
       }
@@ -52,19 +52,19 @@ std::unique_ptr<journal::LaneLog> TimeBugs::wrap(std::unique_ptr<journal::LaneLo
   return std::make_unique<Log>(*this, std::move(log));
 }
 
-void TimeBugs::begin_round(lanes::Lane& lane) {
+void TimeBugs::begin_round(engine::Lane& lane) {
   lane_ = &lane;
   if (run_.has(fires_at_equal)) {
-    lane.for_each_shard(type_of(1), [](lanes::Shard& shard) {
+    lane.for_each_shard(type_of(1), [](engine::Shard& shard) {
       if (shard.is_open()) shard.wakeups().set_watermark(shard.journal()->watermarks().input_ms() + 1);
     });
   }
   if (run_.has(gate_waits_for_paused)) {
-    for (lanes::LanePartition* partition : partitions_of(lane, run_.plan)) partition->admit_until(INT64_MIN);
+    for (engine::LanePartition* partition : partitions_of(lane, run_.plan)) partition->admit_until(INT64_MIN);
   }
   if (!run_.has(holds_slowest)) return;
-  for (const lanes::LanePartition* partition : partitions_of(lane, run_.plan)) {
-    lanes::ShardWatermarks& known = partition->shard().journal()->watermarks();
+  for (const engine::LanePartition* partition : partitions_of(lane, run_.plan)) {
+    engine::ShardWatermarks& known = partition->shard().journal()->watermarks();
     if (partition->time()->alignment().oldest_ms() == known.pipeline_ms())
       known.set_pipeline({known.pipeline_ms() - 1, known.is_memory_full()});
   }
@@ -73,13 +73,13 @@ void TimeBugs::begin_round(lanes::Lane& lane) {
 std::int64_t TimeBugs::time_of(std::size_t index) {
   const Input& input = run_.plan.inputs.at(index);
   consumed_.insert(index);
-  for (const lanes::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
-    const lanes::PartitionPlan& plan = partition->plan();
+  for (const engine::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
+    const engine::PartitionPlan& plan = partition->plan();
     if (plan.topic != run_.plan.topics[input.topic].name || plan.partition.value != input.partition) continue;
-    lanes::ShardJournal& journal = *partition->shard().journal();
+    engine::ShardJournal& journal = *partition->shard().journal();
     const auto* logged = journal.positions().find(partition->source_number(), plan.partition);
     if (run_.has(skips_replayed_times) && logged != nullptr && logged->holds(Offset{input.offset})) return 0;
-    lanes::PartitionWatermark& watermark = partition->time()->watermark();
+    engine::PartitionWatermark& watermark = partition->time()->watermark();
     if (run_.has(late_by_pipeline_watermark))
       watermark.restart(watermark.finished_below(), journal.watermarks().input_ms());
   }
@@ -93,18 +93,18 @@ std::int64_t TimeBugs::watermark_of(const shoal_turn& turn, std::size_t stage) c
 
 bool TimeBugs::is_late_at_receiver(const Input& input) const {
   if (!run_.has(late_at_receiver)) return false;
-  return std::ranges::any_of(partitions_of(*lane_, run_.plan), [&input](const lanes::LanePartition* own) {
+  return std::ranges::any_of(partitions_of(*lane_, run_.plan), [&input](const engine::LanePartition* own) {
     return own->shard().id().value == input.key % own->shard().placement().shard_count() &&
            own->plan().partition.value != input.partition && input.time_ms < own->watermark_ms();
   });
 }
 
-void TimeBugs::spoil(const lanes::Shard& shard, journal::RecordBody& body) {
+void TimeBugs::spoil(const engine::Shard& shard, journal::RecordBody& body) {
   if (auto* states = std::get_if<journal::States>(&body)) spoil_positions(states->effects);
   if (auto* part = std::get_if<journal::CheckpointPart>(&body)) spoil_checkpoint(*part);
   auto* next = std::get_if<journal::Watermarks>(&body);
   if (next == nullptr) return;
-  lanes::ShardJournal& journal = *shard.journal();
+  engine::ShardJournal& journal = *shard.journal();
   const bool is_repeated = journal.watermarks().sequence() <= journal.appended();
   if (is_repeated) {
     if (run_.has(checkpoint_omits_watermarks)) body = journal::Renew{};
@@ -119,7 +119,7 @@ void TimeBugs::spoil(const lanes::Shard& shard, journal::RecordBody& body) {
 void TimeBugs::spoil_positions(journal::Effects& effects) {
   if (!run_.has(logs_newest_watermark)) return;
   positions_.assign(effects.sources.begin(), effects.sources.end());
-  for (const lanes::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
+  for (const engine::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
     for (journal::SourcePosition& position : positions_) {
       if (position.offset == journal::watermark_offset && position.source == partition->source_number() &&
           position.partition == partition->plan().partition.value)
@@ -140,7 +140,7 @@ void TimeBugs::spoil_checkpoint(journal::CheckpointPart& part) {
   part.sources = progress_;
 }
 
-std::int64_t TimeBugs::output_ms(lanes::ShardJournal& journal) const {
+std::int64_t TimeBugs::output_ms(engine::ShardJournal& journal) const {
   std::int64_t least_ms = journal.watermarks().input_ms();
   if (const auto alarm = journal.reminders().earliest_alarm(); alarm && !run_.has(ignores_alarms))
     least_ms = std::min(least_ms, alarm->time_ms);
@@ -154,23 +154,23 @@ std::int64_t TimeBugs::output_ms(lanes::ShardJournal& journal) const {
 }
 
 // Only a shard with one partition, in a topic that does not grow, is affected.
-std::int64_t TimeBugs::partitions_ms(const lanes::Shard& shard) const {
+std::int64_t TimeBugs::partitions_ms(const engine::Shard& shard) const {
   const Topic& topic = run_.plan.topics.front();
-  if (run_.plan.topics.size() > 1 || topic.grown_count > topic.partition_count) return lanes::no_watermark;
-  for (lanes::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
+  if (run_.plan.topics.size() > 1 || topic.grown_count > topic.partition_count) return engine::no_watermark;
+  for (engine::LanePartition* partition : partitions_of(*lane_, run_.plan)) {
     if (&partition->shard() != &shard) continue;
-    const lanes::PartitionWatermark& own = partition->time()->watermark();
+    const engine::PartitionWatermark& own = partition->time()->watermark();
     return std::min(run_.has(ignores_waiting_records) ? own.newest_ms() : own.at_ms(own.finished_below()),
                     forwarded_ms(shard));
   }
-  return lanes::no_watermark;
+  return engine::no_watermark;
 }
 
-std::int64_t TimeBugs::forwarded_ms(const lanes::Shard& shard) const {
+std::int64_t TimeBugs::forwarded_ms(const engine::Shard& shard) const {
   std::int64_t least_ms = INT64_MAX;
   for (const auto& [target, window] : shard.tells().windows().all()) {
     for (std::size_t at = 0; window.forwards() && at < window.queue.size(); ++at) {
-      const lanes::ForwardedRecord forwarded(window.queue.at(at).body.value_or(""));
+      const engine::ForwardedRecord forwarded(window.queue.at(at).body.value_or(""));
       const std::size_t index = std::stoul(std::string(to_view(forwarded.record().value)));
       if (run_.has(ignores_forwarded) || (run_.has(holds_by_oldest_time) && at > 0) ||
           (run_.has(forgets_forwarded) && !consumed_.contains(index)))

@@ -13,20 +13,20 @@
 
 namespace shoal::sim::event_time {
 
-inline lanes::TypeNumber type_of(std::size_t stage) { return journal::type_number(stages.at(stage).name); }
+inline engine::TypeNumber type_of(std::size_t stage) { return journal::type_number(stages.at(stage).name); }
 // The partitions that the lane consumes.
-std::vector<lanes::LanePartition*> partitions_of(lanes::Lane& lane, const TimePlan& plan);
+std::vector<engine::LanePartition*> partitions_of(engine::Lane& lane, const TimePlan& plan);
 
 class TimeBugs {
  public:
   // Puts a report on the boards of all hosts.
-  using Publish = std::function<void(const lanes::WatermarkReport&)>;
+  using Publish = std::function<void(const engine::WatermarkReport&)>;
 
   TimeBugs(const TimeRun& run, Publish publish) : run_(run), publish_(std::move(publish)) {}
 
   std::unique_ptr<journal::LaneLog> wrap(std::unique_ptr<journal::LaneLog> log);
   // The other functions refer to this lane until the next call.
-  void begin_round(lanes::Lane& lane);
+  void begin_round(engine::Lane& lane);
   // Returns the time by which the lane is about to judge the input with this index.
   std::int64_t time_of(std::size_t index);
   std::int64_t watermark_of(const shoal_turn& turn, std::size_t stage) const;
@@ -35,16 +35,16 @@ class TimeBugs {
  private:
   class Log;
 
-  void spoil(const lanes::Shard& shard, journal::RecordBody& body);
+  void spoil(const engine::Shard& shard, journal::RecordBody& body);
   void spoil_positions(journal::Effects& effects);
   void spoil_checkpoint(journal::CheckpointPart& part);
-  std::int64_t output_ms(lanes::ShardJournal& journal) const;
-  std::int64_t partitions_ms(const lanes::Shard& shard) const;
-  std::int64_t forwarded_ms(const lanes::Shard& shard) const;
+  std::int64_t output_ms(engine::ShardJournal& journal) const;
+  std::int64_t partitions_ms(const engine::Shard& shard) const;
+  std::int64_t forwarded_ms(const engine::Shard& shard) const;
 
   const TimeRun& run_;
   Publish publish_;
-  lanes::Lane* lane_ = nullptr;
+  engine::Lane* lane_ = nullptr;
   std::set<std::size_t> consumed_;  // the indexes of the inputs that this host has consumed
   // These hold parts of the last spoiled record.
   std::vector<journal::SourcePosition> positions_;

@@ -14,18 +14,18 @@ TimeHost::TimeHost(TimeRun& run, hosts::SharedJournal& journal, std::uint64_t ui
       uid_(uid),
       bugs_(run, std::move(publish)),
       logs_(journal, run.chance),
-      budget_(std::make_shared<lanes::RowBudget>(run.plan.has_tight_memory ? 8'000 : 1'000'000, 1'000'000)),
+      budget_(std::make_shared<engine::RowBudget>(run.plan.has_tight_memory ? 8'000 : 1'000'000, 1'000'000)),
       sources_(run.plan.topics.size()) {
-  std::vector<std::unique_ptr<lanes::Lane>> lanes;
+  std::vector<std::unique_ptr<engine::Lane>> lanes;
   const std::uint32_t count = run.chance.once_in(4) ? 2 : 1;
   for (LaneIndex index{0}; index.value < count; ++index.value) lanes.push_back(make_lane(index, count));
-  group_.emplace(std::move(lanes), lanes::PolicyOf{}, limits_);
-  group_->on_source_failed([this](const lanes::SourcePlan&, const Error& why) { run_.breach(why.message); });
+  group_.emplace(std::move(lanes), engine::PolicyOf{}, limits_);
+  group_->on_source_failed([this](const engine::SourcePlan&, const Error& why) { run_.breach(why.message); });
   const auto shard_of = [](shoal_bytes id, std::uint32_t shards) {
     return static_cast<std::uint32_t>(id.data[0] - '0') % shards;
   };
   for (std::size_t stage = 0; stage < stages.size(); ++stage) {
-    const lanes::TypeLayout layout{std::make_shared<lanes::Placement>(stages[stage].shard_count, shard_of)};
+    const engine::TypeLayout layout{std::make_shared<engine::Placement>(stages[stage].shard_count, shard_of)};
     types_.push_back(
         group_->open_type({code_.emplace_back(run, bugs_, stage).make()}, layout, policy_of(stage)));
   }
@@ -38,13 +38,13 @@ TimeHost::~TimeHost() {
     senders_[index.value].die();
     for (const auto& type : types_) {
       group_->lane(index).for_each_shard(
-          type->number, [](lanes::Shard& shard) { shard.throw_away([](const lanes::Input&) {}); });
+          type->number, [](engine::Shard& shard) { shard.throw_away([](const engine::Input&) {}); });
     }
   }
 }
 
-std::unique_ptr<lanes::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t count) {
-  lanes::Lane::Options options;
+std::unique_ptr<engine::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t count) {
+  engine::Lane::Options options;
   options.index = index;
   options.lane_count = count;
   options.sinks = {"out"};
@@ -54,7 +54,7 @@ std::unique_ptr<lanes::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t 
     options.dead_letter_routes.defaults[type_of(stage)] = 1;
   options.producer = &senders_.emplace_back(MemorySender::Options{
       &run_.topics, &run_.chance, false, [this, index](auto reports) { group_->lane(index).put(reports); }});
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+  options.make_reader = [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(run_.topics, run_.chance));
   };
   options.on_issue = std::bind_front(&TimeHost::on_issue, this);
@@ -63,23 +63,23 @@ std::unique_ptr<lanes::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t 
   options.hosts = numbers_;
   options.lease = milliseconds(50);
   options.handover_timeout = milliseconds(200);
-  options.tell_times = {200 * lanes::ns_per_ms, 800 * lanes::ns_per_ms};
+  options.tell_times = {200 * engine::ns_per_ms, 800 * engine::ns_per_ms};
   options.checkpoint_bytes = run_.plan.checkpoint_bytes;
   options.clock.context = this;
   options.clock.wall =
       options.clock.steady = [](void* host) { return static_cast<TimeHost*>(host)->read_clock_ns(); };
   options.clock.wait = [](void*, milliseconds) {};
-  auto lane = lanes::make_lane(std::move(options));
+  auto lane = engine::make_lane(std::move(options));
   lane->use_log(bugs_.wrap(logs_.open(hosts::HostLogs::For::lane)));
   return lane;
 }
 
-lanes::TypePolicy TimeHost::policy_of(std::size_t stage) const {
+engine::TypePolicy TimeHost::policy_of(std::size_t stage) const {
   const TimePlan& plan = run_.plan;
-  lanes::TypePolicy policy;
-  policy.durability = lanes::Durability::state;
+  engine::TypePolicy policy;
+  policy.durability = engine::Durability::state;
   policy.is_timed = true;
-  constexpr std::int64_t latency_ns = 50 * lanes::ns_per_ms;
+  constexpr std::int64_t latency_ns = 50 * engine::ns_per_ms;
   if (plan.has_kafka_log) policy.intervals = {latency_ns, latency_ns, latency_ns};
   if (stage > 0) policy.upstream = {type_of(stage - 1)};
   if (stage + 1 < stages.size()) policy.downstream = {type_of(stage + 1)};
@@ -96,7 +96,7 @@ lanes::TypePolicy TimeHost::policy_of(std::size_t stage) const {
   return policy;
 }
 
-void TimeHost::follow(std::shared_ptr<const lanes::Homes> homes) {
+void TimeHost::follow(std::shared_ptr<const engine::Homes> homes) {
   homes_ = std::move(homes);
   group_->follow(homes_);
   is_reconciled_ = false;
@@ -114,7 +114,7 @@ void TimeHost::step() {
       for (ShardId shard{0}; shard.value < type->shard_count; ++shard.value) reconcile(*type, shard);
     }
   }
-  for (lanes::SourceIndex index{0}; index.value < sources_.size(); ++index.value) count_partitions(index);
+  for (engine::SourceIndex index{0}; index.value < sources_.size(); ++index.value) count_partitions(index);
   if (run_.now_ms >= probe_due_ms_) {
     probe_due_ms_ = run_.now_ms + draw_ms(run_.chance, 300);
     probe_ends();
@@ -130,9 +130,9 @@ void TimeHost::step() {
   }
 }
 
-void TimeHost::reconcile(const lanes::OpenType& type, ShardId shard) {
-  const lanes::ShardKey key(type.number, shard);
-  const lanes::ShardHome& home = homes_->types.at(type.number)[shard.value];
+void TimeHost::reconcile(const engine::OpenType& type, ShardId shard) {
+  const engine::ShardKey key(type.number, shard);
+  const engine::ShardHome& home = homes_->types.at(type.number)[shard.value];
   if (const auto stay = stays_.find(key); stay != stays_.end()) {
     if (stay->second.decision == home.decision || std::exchange(stay->second.is_closing, true)) return;
     group_->close_shard(type, shard, milliseconds(draw_ms(run_.chance, 100)),
@@ -149,8 +149,8 @@ void TimeHost::reconcile(const lanes::OpenType& type, ShardId shard) {
   }
 }
 
-void TimeHost::on_issue(const lanes::PartitionEvent& event) {
-  using Kind = lanes::PartitionEvent::Kind;
+void TimeHost::on_issue(const engine::PartitionEvent& event) {
+  using Kind = engine::PartitionEvent::Kind;
   if (event.kind == Kind::stopped || event.kind == Kind::blocked) run_.breach(event.reason);
   if (event.kind == Kind::count_wanted) {
     std::int64_t& due_ms = sources_[event.source.value].count_due_ms;
@@ -162,14 +162,14 @@ void TimeHost::on_issue(const lanes::PartitionEvent& event) {
                      {event.source, event.assignment_id, start});
 }
 
-void TimeHost::count_partitions(lanes::SourceIndex index) {
+void TimeHost::count_partitions(engine::SourceIndex index) {
   const TimePlan& plan = run_.plan;
   Source& source = sources_[index.value];
   if (run_.now_ms < source.count_due_ms || plan.is_broker_down(run_.now_ms)) return;
   source.count_due_ms = run_.now_ms + 4'000;
   const Topic& topic = plan.topics[index.value];
   const std::uint32_t count = run_.now_ms < plan.growth_ms ? topic.partition_count : topic.grown_count;
-  lanes::SourcePlan added;
+  engine::SourcePlan added;
   added.source = index;
   added.name = added.group = topic.name;
   added.type = type_of(topic.stage);
@@ -181,7 +181,7 @@ void TimeHost::count_partitions(lanes::SourceIndex index) {
   added.commit_interval = milliseconds(200);
   added.ahead_records_max = plan.ahead_records_max;
   added.waiting_bytes_max = plan.waiting_bytes_max;
-  const lanes::SourceOutline outline{
+  const engine::SourceOutline outline{
       .source = index,
       .type = added.type,
       .name = topic.name,
@@ -190,12 +190,12 @@ void TimeHost::count_partitions(lanes::SourceIndex index) {
       .time = plan.time,
       .counted_ns = run_.has(TimeBug::ignores_growth) ? INT64_MAX : read_clock_ns()};
   for (LaneIndex lane{0}; lane.value < group_->count(); ++lane.value)
-    group_->lane(lane).put([outline](lanes::Lane& self) { self.outline_source(outline); });
+    group_->lane(lane).put([outline](engine::Lane& self) { self.outline_source(outline); });
   while (source.counters.size() < count) {
     const Partition number{static_cast<std::int32_t>(source.counters.size())};
-    source.counters.push_back(std::make_shared<lanes::PartitionCounters>());
+    source.counters.push_back(std::make_shared<engine::PartitionCounters>());
     added.partitions.push_back(
-        {topic.name, number, Offset{0}, lanes::OutputIndex{1}, source.counters.back()});
+        {topic.name, number, Offset{0}, engine::OutputIndex{1}, source.counters.back()});
   }
   if (!added.partitions.empty()) group_->open_source(*types_[topic.stage], added);
 }
@@ -206,8 +206,8 @@ void TimeHost::probe_ends() {
     std::int32_t number = 0;
     for (const auto& counters : sources_[index].counters) {
       const auto end = std::ssize(run_.topics.partition(run_.plan.topics[index].name, number++).records);
-      counters->probed_end = fails ? lanes::unanswered_offset : end;
-      counters->probed_uncommitted_end = fails ? lanes::unknown_offset : end;
+      counters->probed_end = fails ? engine::unanswered_offset : end;
+      counters->probed_uncommitted_end = fails ? engine::unknown_offset : end;
       if (!fails) counters->probed_ms = run_.now_ms;
     }
   }
@@ -216,7 +216,7 @@ void TimeHost::probe_ends() {
 void TimeHost::note_situations() {
   if (budget_->is_full()) run_.situations.insert("full memory");
   for (LaneIndex index{0}; index.value < group_->count(); ++index.value) {
-    for (const lanes::LanePartition* partition : partitions_of(group_->lane(index), run_.plan)) {
+    for (const engine::LanePartition* partition : partitions_of(group_->lane(index), run_.plan)) {
       if (partition->admitted_until_ms() == INT64_MIN) run_.situations.insert("alignment");
       if (partition->counters().gated_timestamp >= 0) run_.situations.insert("gate");
       if (partition->counters().is_idle) run_.situations.insert("idleness");
@@ -224,9 +224,9 @@ void TimeHost::note_situations() {
   }
 }
 
-lanes::Shard* TimeHost::find_open(const lanes::ShardKey& key, std::uint64_t decision) {
+engine::Shard* TimeHost::find_open(const engine::ShardKey& key, std::uint64_t decision) {
   for (LaneIndex index{0}; index.value < group_->count(); ++index.value) {
-    lanes::Shard* shard = group_->lane(index).find_shard(key.first, key.second);
+    engine::Shard* shard = group_->lane(index).find_shard(key.first, key.second);
     if (shard != nullptr && shard->is_open() && shard->decision() == decision) return shard;
   }
   return nullptr;
@@ -234,15 +234,15 @@ lanes::Shard* TimeHost::find_open(const lanes::ShardKey& key, std::uint64_t deci
 
 std::string TimeHost::text() {
   std::string text;
-  for (const lanes::ShardTimeStatus& status : board().statuses()) {
+  for (const engine::ShardTimeStatus& status : board().statuses()) {
     const auto& [epoch, partitions_ms, input_ms, output_ms] = status.watermarks;
     text += fmt::format("\nhost {}, {} shard {}: partitions {}, input {}, output {}, hold {} {}", uid_,
-                        (*std::ranges::find(types_, status.type, &lanes::OpenType::number))->name,
+                        (*std::ranges::find(types_, status.type, &engine::OpenType::number))->name,
                         status.shard.value, partitions_ms, input_ms, output_ms,
                         static_cast<int>(status.hold.kind), status.hold.entity);
   }
   for (LaneIndex index{0}; index.value < group_->count(); ++index.value) {
-    for (const lanes::LanePartition* one : partitions_of(group_->lane(index), run_.plan)) {
+    for (const engine::LanePartition* one : partitions_of(group_->lane(index), run_.plan)) {
       text += fmt::format(
           "\nhost {}, {} partition {} at {}: watermark {} of {}, admits {}, gates {}, forwards {}, join {}, "
           "stash {}",

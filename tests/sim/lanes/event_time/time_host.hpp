@@ -25,18 +25,18 @@ class TimeHost {
 
   // Requires: `follow` has been called.
   void step();
-  void follow(std::shared_ptr<const lanes::Homes> homes);
+  void follow(std::shared_ptr<const engine::Homes> homes);
   void receive(std::uint64_t from, std::string_view section);
 
   std::uint64_t uid() const { return uid_; }
   std::uint64_t version() const { return homes_ ? homes_->version : 0; }
   hosts::HostLogs& logs() { return logs_; }
-  lanes::WatermarkBoard& board() { return group_->lane(LaneIndex{0}).watermarks(); }
+  engine::WatermarkBoard& board() { return group_->lane(LaneIndex{0}).watermarks(); }
   // Whether the shard is opening, open or closing here.
-  bool has(const lanes::ShardKey& key) const { return stays_.contains(key); }
+  bool has(const engine::ShardKey& key) const { return stays_.contains(key); }
   // Returns null unless the shard is open here, by this decision.
-  lanes::Shard* find_open(const lanes::ShardKey& key, std::uint64_t decision);
-  lanes::Lane& lane_of(const lanes::Shard& shard) {
+  engine::Shard* find_open(const engine::ShardKey& key, std::uint64_t decision);
+  engine::Lane& lane_of(const engine::Shard& shard) {
     return group_->lane(shard.placement().lane_of(shard.id()));
   }
   // Describes the watermarks of the host's shards and partitions.
@@ -52,39 +52,39 @@ class TimeHost {
     bool is_closing = false;
   };
   struct Source {
-    std::vector<std::shared_ptr<lanes::PartitionCounters>> counters;  // by partition
+    std::vector<std::shared_ptr<engine::PartitionCounters>> counters;  // by partition
     std::int64_t count_due_ms = 0;
   };
 
-  std::unique_ptr<lanes::Lane> make_lane(LaneIndex index, std::uint32_t count);
-  lanes::TypePolicy policy_of(std::size_t stage) const;
-  void on_issue(const lanes::PartitionEvent& event);
-  void reconcile(const lanes::OpenType& type, ShardId shard);
-  void count_partitions(lanes::SourceIndex index);
+  std::unique_ptr<engine::Lane> make_lane(LaneIndex index, std::uint32_t count);
+  engine::TypePolicy policy_of(std::size_t stage) const;
+  void on_issue(const engine::PartitionEvent& event);
+  void reconcile(const engine::OpenType& type, ShardId shard);
+  void count_partitions(engine::SourceIndex index);
   void probe_ends();
   void note_situations();
   // Each reading takes a microsecond.
   std::int64_t read_clock_ns() {
-    return clock_ns_ = std::max(clock_ns_ + 1'000, run_.now_ms * lanes::ns_per_ms);
+    return clock_ns_ = std::max(clock_ns_ + 1'000, run_.now_ms * engine::ns_per_ms);
   }
 
   TimeRun& run_;
   const std::uint64_t uid_;
   TimeBugs bugs_;
   hosts::HostLogs logs_;
-  std::shared_ptr<lanes::Hosts> numbers_ = std::make_shared<lanes::Hosts>(uid_);
-  std::shared_ptr<lanes::RowBudget> budget_;
+  std::shared_ptr<engine::Hosts> numbers_ = std::make_shared<engine::Hosts>(uid_);
+  std::shared_ptr<engine::RowBudget> budget_;
   std::deque<WindowType> code_;       // by stage
   std::deque<MemorySender> senders_;  // by lane
-  std::shared_ptr<const lanes::Homes> homes_;
-  std::map<lanes::ShardKey, Stay> stays_;
+  std::shared_ptr<const engine::Homes> homes_;
+  std::map<engine::ShardKey, Stay> stays_;
   std::vector<Source> sources_;
   std::int64_t clock_ns_ = 0;
   std::int64_t probe_due_ms_ = 0;
   bool is_reconciled_ = false;
-  lanes::ActiveLimits limits_;
-  std::optional<lanes::LaneGroup> group_;
-  std::vector<std::shared_ptr<const lanes::OpenType>> types_;  // by stage
+  engine::ActiveLimits limits_;
+  std::optional<engine::LaneGroup> group_;
+  std::vector<std::shared_ptr<const engine::OpenType>> types_;  // by stage
 };
 
 }  // namespace shoal::sim::event_time

@@ -7,7 +7,7 @@
 
 namespace shoal::sim::event_time {
 
-void TimeReset::visit(lanes::Lane& lane, const lanes::ShardKey& key) {
+void TimeReset::visit(engine::Lane& lane, const engine::ShardKey& key) {
   const auto is_confirmed = [](const auto& entry) { return entry.second->unconfirmed == 0; };
   if (has_ended()) return;
   if (attempts_.size() == shard_count_ && std::ranges::all_of(attempts_, is_confirmed)) {
@@ -32,9 +32,10 @@ void TimeReset::visit(lanes::Lane& lane, const lanes::ShardKey& key) {
   expect()(taken);
 }
 
-Result<void> TimeReset::take_step(lanes::Lane& lane, const lanes::ShardKey& key, const Expect& expect) const {
+Result<void> TimeReset::take_step(engine::Lane& lane, const engine::ShardKey& key,
+                                  const Expect& expect) const {
   const auto [type, shard] = key;
-  const lanes::SourceCommands& commands = lane.part<lanes::SourceCommands>();
+  const engine::SourceCommands& commands = lane.part<engine::SourceCommands>();
   if (step_ == Step::inspect || step_ == Step::seek) return seek(lane, key, expect);
   if (step_ == Step::begin) commands.set_epoch(type, {shard, 1}, expect());
   if (step_ == Step::finish) commands.set_epoch(type, {shard, 2}, expect());
@@ -44,23 +45,23 @@ Result<void> TimeReset::take_step(lanes::Lane& lane, const lanes::ShardKey& key,
   if (step_ != Step::erase) return success();
   SHOAL_TRY(ids, commands.begin_reset(type, shard));
   for (const std::string& id : ids)
-    lanes::erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, expect());
+    engine::erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, expect());
   commands.set_epoch(type, {shard, 1}, expect());  // only waits for a commit
   return success();
 }
 
-Result<void> TimeReset::seek(lanes::Lane& lane, const lanes::ShardKey& key, const Expect& expect) const {
-  for (lanes::SourceIndex source{0}; source.value < run_.plan.topics.size(); ++source.value) {
+Result<void> TimeReset::seek(engine::Lane& lane, const engine::ShardKey& key, const Expect& expect) const {
+  for (engine::SourceIndex source{0}; source.value < run_.plan.topics.size(); ++source.value) {
     const Topic& topic = run_.plan.topics[source.value];
     if (type_of(topic.stage) != key.first) continue;
-    const std::vector<lanes::PartitionState> states = lane.part<lanes::SourceCommands>().inspect(source);
+    const std::vector<engine::PartitionState> states = lane.part<engine::SourceCommands>().inspect(source);
     for (auto at = key.second.value; at < topic.grown_count; at += stages.at(topic.stage).shard_count) {
       const Partition number{static_cast<std::int32_t>(at)};
-      const auto state = std::ranges::find(states, number, &lanes::PartitionState::partition);
+      const auto state = std::ranges::find(states, number, &engine::PartitionState::partition);
       if (state == states.end()) return error(ErrorCode::unavailable, "a partition has not started");
       if (!state->unseekable.empty()) return error(ErrorCode::unavailable, state->unseekable);
       if (step_ == Step::seek)
-        lane.part<lanes::SourceCommands>().seek(source, topic.name, number, Offset{0}, expect());
+        lane.part<engine::SourceCommands>().seek(source, topic.name, number, Offset{0}, expect());
     }
   }
   return success();

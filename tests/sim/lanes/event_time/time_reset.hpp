@@ -17,7 +17,7 @@ class TimeReset {
   TimeReset(const TimeRun& run, std::size_t shard_count) : run_(run), shard_count_(shard_count) {}
 
   // Makes progress in one shard. Requires: the sources are paused, and the shard is open on this lane.
-  void visit(lanes::Lane& lane, const lanes::ShardKey& key);
+  void visit(engine::Lane& lane, const engine::ShardKey& key);
   bool has_ended() const { return step_ == Step::ended; }
   // The last error.
   const std::string& obstacle() const { return *obstacle_; }
@@ -29,15 +29,15 @@ class TimeReset {
     std::int64_t expires_ms = 0;
     std::size_t unconfirmed = 0;
   };
-  using Expect = std::function<lanes::SourceCommands::Done()>;
+  using Expect = std::function<engine::SourceCommands::Done()>;
 
-  Result<void> take_step(lanes::Lane& lane, const lanes::ShardKey& key, const Expect& expect) const;
-  Result<void> seek(lanes::Lane& lane, const lanes::ShardKey& key, const Expect& expect) const;
+  Result<void> take_step(engine::Lane& lane, const engine::ShardKey& key, const Expect& expect) const;
+  Result<void> seek(engine::Lane& lane, const engine::ShardKey& key, const Expect& expect) const;
 
   const TimeRun& run_;
   const std::size_t shard_count_;
   Step step_ = Step::inspect;
-  std::map<lanes::ShardKey, std::shared_ptr<Attempt>> attempts_;  // at the current step
+  std::map<engine::ShardKey, std::shared_ptr<Attempt>> attempts_;  // at the current step
   std::shared_ptr<std::string> obstacle_ = std::make_shared<std::string>();
 };
 

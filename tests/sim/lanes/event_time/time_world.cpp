@@ -17,7 +17,7 @@ constexpr std::int64_t stuck_after_ms = 15'000;
 
 // Watermarks, reliable tells and their acknowledgements are lost, repeated and reordered. The lanes rely on
 // the transport for everything else, which is only delayed.
-class LossyLink final : public lanes::HostLink {
+class LossyLink final : public engine::HostLink {
  public:
   explicit LossyLink(TimeRun& run) : run_(run) { cluster::activate(cluster::this_build().version_max); }
 
@@ -26,7 +26,7 @@ class LossyLink final : public lanes::HostLink {
     due_ms_ = std::max(due_ms_, run_.now_ms + draw_ms(run_.chance, run_.strikes(100) ? 500 : 5));
     for (const hosts::Entry& entry : hosts::entries_of(section)) {
       const bool may_fail =
-          entry.is_report || entry.is_reliable || entry.is(lanes::EnvelopeKind::acknowledgement);
+          entry.is_report || entry.is_reliable || entry.is(engine::EnvelopeKind::acknowledgement);
       if (!may_fail || !run_.strikes(16)) in_flight.emplace(due_ms_, entry.section);
       if (may_fail && run_.strikes(8)) in_flight.emplace(due_ms_ + draw_ms(run_.chance, 600), entry.section);
     }
@@ -49,7 +49,7 @@ class TimeWorld {
  private:
   struct Assignment {
     std::size_t stage = 0;
-    lanes::ShardKey key;
+    engine::ShardKey key;
     std::uint64_t host = 0;  // 0 while the shard closes on `former`
     std::uint64_t former = 0;
     std::uint64_t decision = 0;
@@ -70,7 +70,7 @@ class TimeWorld {
   std::string unfinished();
   std::unique_ptr<TimeHost>& any_host() { return hosts_[run_.chance.below(hosts_.size())]; }
   TimeHost* find_host(std::uint64_t uid) const;
-  lanes::Shard* find_open(const Assignment& shard) const;
+  engine::Shard* find_open(const Assignment& shard) const;
 
   TimeRun run_;
   hosts::SharedJournal journal_{hosts::Plan{}};
@@ -123,7 +123,7 @@ void TimeWorld::reset() {
   while (!steps.has_ended() && run_.violation.empty()) {
     step();
     for (const Assignment& shard : shards_) {
-      const lanes::Shard* open = find_open(shard);
+      const engine::Shard* open = find_open(shard);
       if (open != nullptr && run_.chance.once_in(4))
         steps.visit(find_host(shard.host)->lane_of(*open), shard.key);
     }
@@ -212,9 +212,10 @@ void TimeWorld::replace(std::unique_ptr<TimeHost>& host) {
     if (host && shard.host == host->uid()) assign(shard, 0);
   }
   host.reset();
-  host = std::make_unique<TimeHost>(run_, journal_, ++version_, [this](const lanes::WatermarkReport& report) {
-    for (const auto& each : hosts_) each->board().merge({&report, 1}, 0);
-  });
+  host =
+      std::make_unique<TimeHost>(run_, journal_, ++version_, [this](const engine::WatermarkReport& report) {
+        for (const auto& each : hosts_) each->board().merge({&report, 1}, 0);
+      });
 }
 
 void TimeWorld::assign(Assignment& shard, std::uint64_t host) {
@@ -224,7 +225,7 @@ void TimeWorld::assign(Assignment& shard, std::uint64_t host) {
 
 void TimeWorld::inform(TimeHost& host) {
   if (host.version() == version_ || run_.now_ms < host.uninformed_until_ms) return;
-  const auto homes = std::make_shared<lanes::Homes>();
+  const auto homes = std::make_shared<engine::Homes>();
   homes->version = version_;
   for (const Assignment& shard : shards_)
     homes->types[shard.key.first].push_back({shard.host, shard.decision, shard.host != 0, ""});
@@ -238,7 +239,7 @@ void TimeWorld::inform(TimeHost& host) {
 }
 
 void TimeWorld::check_recovery(Assignment& shard) {
-  const lanes::Shard* open = find_open(shard);
+  const engine::Shard* open = find_open(shard);
   if (open == nullptr) return;
   shard.has_opened = true;
   const journal::Watermarks& own = open->journal()->watermarks().logged();
@@ -254,10 +255,10 @@ void TimeWorld::check_recovery(Assignment& shard) {
 }
 
 void TimeWorld::check_output(const SunkRecord& record) {
-  const std::optional<lanes::Letter> letter = lanes::read_letter(record.whole);
+  const std::optional<engine::Letter> letter = engine::read_letter(record.whole);
   const std::string text =
       letter ? fmt::format("{} {}", letter->reason, std::stoull(record.value) % passed_input) : record.value;
-  const auto [known, is_new] = outputs_.try_emplace(letter ? lanes::text_of(letter->id) : record.id, text);
+  const auto [known, is_new] = outputs_.try_emplace(letter ? engine::text_of(letter->id) : record.id, text);
   run_.trace("output {}: {} {}", known->first, text, record.reason.value_or(""));
   if (!is_new && known->second == text) return;
   progress_ms_ = run_.now_ms;
@@ -280,7 +281,7 @@ void TimeWorld::settle() {
 std::string TimeWorld::unfinished() {
   if (!missing_.empty()) return "an output is missing: " + *missing_.begin();
   for (const Assignment& assignment : shards_) {
-    lanes::Shard* shard = find_open(assignment);
+    engine::Shard* shard = find_open(assignment);
     if (shard == nullptr) return "a shard is not open";
     if (shard->entity_count() + shard->states().ledger().size() > 0) return "an entity is left";
     if (shard->tells().windows().size() > 0) return "a tell is left";
@@ -295,7 +296,7 @@ TimeHost* TimeWorld::find_host(std::uint64_t uid) const {
   return found == hosts_.end() ? nullptr : found->get();
 }
 
-lanes::Shard* TimeWorld::find_open(const Assignment& shard) const {
+engine::Shard* TimeWorld::find_open(const Assignment& shard) const {
   TimeHost* host = find_host(shard.host);
   return host == nullptr ? nullptr : host->find_open(shard.key, shard.decision);
 }

@@ -9,9 +9,9 @@
 namespace shoal::sim::forwarding {
 namespace {
 
-using lanes::ns_per_ms;
+using engine::ns_per_ms;
 
-lanes::TypeNumber book() { return journal::type_number("book"); }
+engine::TypeNumber book() { return journal::type_number("book"); }
 std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) {
   return static_cast<std::uint32_t>(std::stoul(std::string(to_view(id))) % shards);
 }
@@ -93,7 +93,7 @@ ForwardWorld::ForwardWorld(const Options& options) : HostSuccession(options.seed
   journal_.record_bytes_max = log_record_bytes;
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
-    if (auto letter = lanes::read_letter(record.whole)) return letters.push_back(std::move(*letter));
+    if (auto letter = engine::read_letter(record.whole)) return letters.push_back(std::move(*letter));
     emitted.push_back(record.whole);
   };
   start_host();
@@ -101,8 +101,8 @@ ForwardWorld::ForwardWorld(const Options& options) : HostSuccession(options.seed
 
 ForwardWorld::~ForwardWorld() { end_host(); }
 
-lanes::Lane::Options ForwardWorld::lane_options() {
-  lanes::Lane::Options options;
+engine::Lane::Options ForwardWorld::lane_options() {
+  engine::Lane::Options options;
   const std::string letter_topic = options_.seed % 2 == 1 ? "in.dead-letters" : "letters";
   options.outputs = {{"out", {}}};
   options.sinks = {"out"};
@@ -110,8 +110,8 @@ lanes::Lane::Options ForwardWorld::lane_options() {
     options.outputs.push_back({letter_topic, {}});
     options.sinks.add_dead_letters(letter_topic);
   }
-  options.on_issue = [this](const lanes::PartitionEvent& event) {
-    if (event.kind == lanes::PartitionEvent::Kind::blocked) issue = event.reason;
+  options.on_issue = [this](const engine::PartitionEvent& event) {
+    if (event.kind == engine::PartitionEvent::Kind::blocked) issue = event.reason;
   };
   if (options_.traces_crashes) options.crashes = &crashes.emplace("host");
   options.progress_warning = std::chrono::seconds(2);
@@ -129,10 +129,10 @@ void ForwardWorld::start_host() {
   recovered_.clear();
   make_lane(lane_options());
   for (const shoal_entity_type* table : {&relay_, &book_}) {
-    lanes::TypePlan type;
-    type.placement = std::make_shared<lanes::Placement>(book_shards, shard_of);
+    engine::TypePlan type;
+    type.placement = std::make_shared<engine::Placement>(book_shards, shard_of);
     type.type = std::make_shared<modules::EntityType>(nullptr, *table, this);
-    type.policy.durability = options_.seed % 2 == 1 ? lanes::Durability::events : lanes::Durability::state;
+    type.policy.durability = options_.seed % 2 == 1 ? engine::Durability::events : engine::Durability::state;
     type.policy.joins_by_timestamp = true;
     type.policy.failure.backoff_min_ms = 1;
     type.policy.failure.backoff_max_ms = 5;
@@ -151,16 +151,16 @@ void ForwardWorld::grow(std::int32_t count) {
                          .name = "in",
                          .partition_counts = {{"in", static_cast<std::uint32_t>(count)}},
                          .misplaced = config::MisplacedRecords::forward});
-  lanes::SourcePlan source;
+  engine::SourcePlan source;
   source.name = "in";
   source.type = book();
   source.message = modules::message_number(message_name);
   source.misplaced = config::MisplacedRecords::forward;
   source.is_gated = options_.bug != ForwardBug::no_gate;
   source.waiting_bytes_max = options_.window_bytes;
-  const auto output = has_letter_topic ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
+  const auto output = has_letter_topic ? std::optional<engine::OutputIndex>(1) : std::nullopt;
   for (auto number = static_cast<std::int32_t>(counters_.size()); number < count; ++number) {
-    counters_[number] = std::make_shared<lanes::PartitionCounters>();
+    counters_[number] = std::make_shared<engine::PartitionCounters>();
     source.partitions.push_back({"in", Partition{number}, Offset{0}, output, counters_[number]});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());
@@ -168,14 +168,14 @@ void ForwardWorld::grow(std::int32_t count) {
 
 void ForwardWorld::reopen(ShardId shard) {
   journal_.fails_next = false;
-  std::optional<lanes::ClosedShard> closed;
+  std::optional<engine::ClosedShard> closed;
   lane_->close_shard(book(), shard, std::chrono::milliseconds(5),
-                     [&closed](lanes::ClosedShard result) { closed = std::move(result); });
+                     [&closed](engine::ClosedShard result) { closed = std::move(result); });
   while (!closed) run_rounds(1);
   run_rounds(chance_.below(20));
   lane_->open_shard(book(), shard);
   run_rounds(chance_.below(20));
-  for (const lanes::SourcePlan& source : closed->sources)
+  for (const engine::SourcePlan& source : closed->sources)
     SHOAL_ASSERT(lane_->open_source(source).has_value());
 }
 
@@ -187,20 +187,20 @@ void ForwardWorld::inject_fault() {
 }
 
 void ForwardWorld::spoil_stream_times() {
-  lane_->for_each_shard(book(), [this](const lanes::Shard& shard) {
+  lane_->for_each_shard(book(), [this](const engine::Shard& shard) {
     if (!shard.is_open()) return;
     if (!recovered_.insert(shard.id()).second && options_.bug == ForwardBug::stream_time_forgotten) return;
-    lanes::TellWindows& windows = shard.tells().windows();
+    engine::TellWindows& windows = shard.tells().windows();
     for (const auto& [target, window] : windows.all())
-      windows.window_of(window.type, window.shard, 0).newest_ms = lanes::no_event_time;
+      windows.window_of(window.type, window.shard, 0).newest_ms = engine::no_event_time;
   });
 }
 
 // Random kills may convict a traced turn, which holds its type until the control thread gives a verdict.
 void ForwardWorld::void_crashes() {
   const auto known = crashes->list();
-  for (lanes::Crash crash : known->all()) {
-    if (std::exchange(crash.verdict, lanes::CrashVerdict::rolled_back) == lanes::CrashVerdict::pending)
+  for (engine::Crash crash : known->all()) {
+    if (std::exchange(crash.verdict, engine::CrashVerdict::rolled_back) == engine::CrashVerdict::pending)
       crashes->merge(crash);
   }
 }
@@ -224,8 +224,8 @@ void ForwardWorld::settle() {
   }
 }
 
-lanes::Message ForwardWorld::message_to(const std::string& id, const std::string& body) const {
-  lanes::Message message;
+engine::Message ForwardWorld::message_to(const std::string& id, const std::string& body) const {
+  engine::Message message;
   message.type = book();
   message.shard = ShardId{shard_of(to_bytes(id), book_shards)};
   message.id = id;
@@ -235,7 +235,7 @@ lanes::Message ForwardWorld::message_to(const std::string& id, const std::string
 }
 
 void ForwardWorld::send(const std::string& id, const std::string& value) {
-  lanes::Message message = message_to(id, value);
+  engine::Message message = message_to(id, value);
   SHOAL_ASSERT(put(message));
   run_rounds(2);
 }
@@ -243,17 +243,17 @@ void ForwardWorld::send(const std::string& id, const std::string& value) {
 std::string ForwardWorld::notes_of(const std::string& id) { return ask(message_to(id, "")); }
 
 void ForwardWorld::replay_letters() {
-  lanes::deliver_letters(
-      {lanes::LetterAction::replay, std::make_shared<const std::vector<lanes::Letter>>(letters), deadline(),
-       [this](const std::string&) -> Result<lanes::Catalogue::Entry> { return book_entry_; },
-       [this](const lanes::Placement&, lanes::Message& message) { return put(message); },
-       [](const std::vector<lanes::LetterResult>&) {}});
+  engine::deliver_letters(
+      {engine::LetterAction::replay, std::make_shared<const std::vector<engine::Letter>>(letters), deadline(),
+       [this](const std::string&) -> Result<engine::Catalogue::Entry> { return book_entry_; },
+       [this](const engine::Placement&, engine::Message& message) { return put(message); },
+       [](const std::vector<engine::LetterResult>&) {}});
   settle();
 }
 
 void ForwardWorld::skip_blockages() {
-  for (const lanes::Blockage& one : lane_->part<lanes::SkipRun>().find(book(), lanes::BlockageSearch::all))
-    lane_->part<lanes::SkipRun>().skip(book(), one.name, [](const auto&) {});
+  for (const engine::Blockage& one : lane_->part<engine::SkipRun>().find(book(), engine::BlockageSearch::all))
+    lane_->part<engine::SkipRun>().skip(book(), one.name, [](const auto&) {});
   settle();
 }
 

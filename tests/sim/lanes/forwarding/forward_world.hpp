@@ -60,13 +60,13 @@ class ForwardWorld final : public HostSuccession {
   // Kills or restarts the host, reopens a shard, or fails the next commit.
   void inject_fault();
 
-  lanes::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
+  engine::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
 
-  std::vector<lanes::Letter> letters;        // from the dead-letter topic of the source
-  std::vector<kafka::RecordCopy> emitted;    // what has reached the sink "out"
-  std::string issue;                         // why a partition was last blocked
-  std::optional<lanes::CrashBoard> crashes;  // of the current host
-  std::uint64_t stashes = 0;                 // the turns that have stashed
+  std::vector<engine::Letter> letters;        // from the dead-letter topic of the source
+  std::vector<kafka::RecordCopy> emitted;     // what has reached the sink "out"
+  std::string issue;                          // why a partition was last blocked
+  std::optional<engine::CrashBoard> crashes;  // of the current host
+  std::uint64_t stashes = 0;                  // the turns that have stashed
   bool is_broken = true;
   bool is_flaky = false;  // some turns ask for a retry
   // These apply to the next host.
@@ -79,8 +79,8 @@ class ForwardWorld final : public HostSuccession {
   shoal_entity_type make_table(const char* name) const;
   shoal_status receive(std::string& notes, const shoal_turn* turn, std::string_view body);
   shoal_status take_note(std::string& notes, const shoal_turn* turn, std::string_view note) const;
-  lanes::Message message_to(const std::string& id, const std::string& body) const;
-  lanes::Lane::Options lane_options();
+  engine::Message message_to(const std::string& id, const std::string& body) const;
+  engine::Lane::Options lane_options();
   void start_host() override;
   void reopen(ShardId shard);
   void void_crashes();
@@ -90,10 +90,10 @@ class ForwardWorld final : public HostSuccession {
   shoal_message_type message_{sizeof message_, SHOAL_MESSAGE_TYPE_ACCEPTS_NULL, "", SHOAL_CODEC_BYTES, 0};
   const shoal_entity_type book_ = make_table("book");
   const shoal_entity_type relay_ = make_table("relay");
-  std::map<std::int32_t, std::shared_ptr<lanes::PartitionCounters>> counters_;
+  std::map<std::int32_t, std::shared_ptr<engine::PartitionCounters>> counters_;
   std::set<std::string> unstashed_;  // the ids of the entities that stash no more
   std::set<ShardId> recovered_;
-  lanes::Catalogue::Entry book_entry_;
+  engine::Catalogue::Entry book_entry_;
 };
 
 }  // namespace shoal::sim::forwarding

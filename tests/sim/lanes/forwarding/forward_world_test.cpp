@@ -106,7 +106,7 @@ TEST(ForwardWorld, APartitionThatIsFullOfStashedRecordsDoesNotCloseTheGate) {
   ForwardWorld world({2, ForwardBug::none, 500});
   world.partition(1).records.assign(20, {"1", "stash", 1});
   world.settle();
-  ASSERT_EQ(world.counters(1).blocker, lanes::Blocker::retained_full);
+  ASSERT_EQ(world.counters(1).blocker, engine::Blocker::retained_full);
   world.is_broken = false;
   world.partition(0).records.push_back({"1", "unstash", 2});
   world.settle();
@@ -161,8 +161,8 @@ TEST_P(ForwardStory, ItsDeadLetterIsARecordsAndIsReplayedOnce) {
   forward("refuse");
   EXPECT_EQ(notes(), "");
   ASSERT_EQ(world_.letters.size(), 2U);
-  EXPECT_EQ(world_.letters[1].kind, lanes::LetterKind::record);
-  EXPECT_EQ(world_.letters[1].number(lanes::letter_header::source_offset), 1);
+  EXPECT_EQ(world_.letters[1].kind, engine::LetterKind::record);
+  EXPECT_EQ(world_.letters[1].number(engine::letter_header::source_offset), 1);
   world_.is_broken = false;
   world_.replay_letters();
   world_.replay_letters();
@@ -254,11 +254,11 @@ TEST_P(ForwardStory, APauseDoesNotOpenTheGate) {
   close_gate();
   forward("later");
   world_.settle();
-  world_.lane().with_source({}, [](lanes::SourceReader& reader) { reader.set_paused(true); });
+  world_.lane().with_source({}, [](engine::SourceReader& reader) { reader.set_paused(true); });
   open_gate();
   EXPECT_EQ(notes(), "");
   world_.lane().with_source(
-      {}, [](lanes::SourceReader& reader) { reader.seek(*reader.find("in", Partition{1}), Offset{1}); });
+      {}, [](engine::SourceReader& reader) { reader.seek(*reader.find("in", Partition{1}), Offset{1}); });
   EXPECT_EQ(notes(), "later ");
 }
 
@@ -268,9 +268,9 @@ TEST_P(ForwardStory, WaitsForAnOlderRecordThatARecoveryReadsAgain) {
   world_.settle();
   world_.restart();
   world_.is_broken = false;
-  world_.lane().with_source({}, [](lanes::SourceReader& reader) { reader.hold(); });
+  world_.lane().with_source({}, [](engine::SourceReader& reader) { reader.hold(); });
   EXPECT_EQ(notes(), "");
-  world_.lane().with_source({}, [](lanes::SourceReader& reader) { reader.resume(); });
+  world_.lane().with_source({}, [](engine::SourceReader& reader) { reader.resume(); });
   EXPECT_EQ(notes(), "retry later ");
 }
 
@@ -285,7 +285,7 @@ TEST_P(ForwardStory, TellsAndAsksPassAClosedGateWithFullWindows) {
     expected += "x x ";
   }
   EXPECT_EQ(notes(), "told told ");
-  EXPECT_EQ(world_.counters(0).blocker, lanes::Blocker::tell_window_full);
+  EXPECT_EQ(world_.counters(0).blocker, engine::Blocker::tell_window_full);
   EXPECT_EQ(world_.notes_of("0"), "");
   open_gate();
   EXPECT_EQ(notes(), expected);
@@ -295,7 +295,7 @@ TEST_P(ForwardStory, TellsAndAsksPassAClosedGateWithFullWindows) {
 TEST_P(ForwardStory, AFullStashHoldsBackTheSender) {
   for (int i = 0; i < 60; ++i) forward("stash" + padding_);
   EXPECT_EQ(notes(), "");
-  EXPECT_EQ(world_.counters(0).blocker, lanes::Blocker::tell_window_full);
+  EXPECT_EQ(world_.counters(0).blocker, engine::Blocker::tell_window_full);
   world_.is_broken = false;
   world_.partition(2).records.push_back({"1", "unstash", 8});
   EXPECT_EQ(std::ranges::count(notes(), ' '), 60);
@@ -322,7 +322,7 @@ TEST_P(ForwardStory, ABatchIsRewoundAtSixteenMebibytes) {
 TEST_P(ForwardStory, WaitsWhileTheStashesOfItsTypeAreFull) {
   constexpr std::size_t others = 100;  // in the same shard
   const auto other = [](std::size_t index) { return std::to_string(4 + 3 * (index % others)); };
-  for (std::size_t i = 0; i < lanes::type_retained_bytes_max / padding_.size() - 10; ++i)
+  for (std::size_t i = 0; i < engine::type_retained_bytes_max / padding_.size() - 10; ++i)
     world_.send(other(i), "stash" + padding_);
   world_.settle();
   world_.stashes = 0;
@@ -395,7 +395,7 @@ TEST_P(ForwardStory, ItAndItsDeadLetterMayBeAsLargeAsALogRecord) {
   world_.restart();
   EXPECT_EQ(notes(), "own small small small small large stash ");
   ASSERT_EQ(world_.letters.size(), 3U);
-  for (const lanes::Letter& letter : world_.letters)
+  for (const engine::Letter& letter : world_.letters)
     EXPECT_TRUE(letter.record.value.value_or("").ends_with(padding));
   for (const auto& [shard, log] : world_.logs()) {
     for (const std::string& record : log.records)
@@ -429,11 +429,11 @@ TEST_P(ForwardStory, ARecordThatHasCrashedAHostIsRefused) {
                          .type = journal::type_number("book"),
                          .shard = ShardId{1},
                          .entity = "1",
-                         .turn = lanes::identify(record_of("in", 0, 0, world_.partition(0).records.front())),
-                         .verdict = lanes::CrashVerdict::counted});
+                         .turn = engine::identify(record_of("in", 0, 0, world_.partition(0).records.front())),
+                         .verdict = engine::CrashVerdict::counted});
   EXPECT_EQ(notes(), "next ");
   ASSERT_EQ(world_.letters.size(), 1U);
-  EXPECT_EQ(world_.letters[0].header(lanes::letter_header::reason), "crashed");
+  EXPECT_EQ(world_.letters[0].header(engine::letter_header::reason), "crashed");
 }
 
 }  // namespace

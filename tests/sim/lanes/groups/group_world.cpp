@@ -11,7 +11,7 @@ namespace shoal::sim::groups {
 
 namespace {
 
-using lanes::ns_per_ms;
+using engine::ns_per_ms;
 
 constexpr std::uint32_t partition_count = 3;
 constexpr int rounds_with_rebalances = 1'500;
@@ -69,14 +69,14 @@ void GroupWorld::start_host() {
   sender_.emplace(
       MemorySender::Options{&topics_, &chance_, false,
                             [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
-  lanes::Lane::Options options;
+  engine::Lane::Options options;
   options.sinks = {"out"};
   options.outputs = {{"out", {}}};
   options.producer = &*sender_;
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+  options.make_reader = [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
   };
-  options.on_issue = [this](const lanes::PartitionEvent& issue) { on_issue(issue); };
+  options.on_issue = [this](const engine::PartitionEvent& issue) { on_issue(issue); };
   options.host_number = 101;
   options.lease = std::chrono::milliseconds(50);
   options.clock.context = this;
@@ -85,28 +85,28 @@ void GroupWorld::start_host() {
     world_at(state).now_ns_ += ns_per_ms;
     world_at(state).sender_->go_on();
   };
-  lane_ = lanes::make_lane(std::move(options));
-  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
+  lane_ = engine::make_lane(std::move(options));
+  lane_->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
-  lanes::TypePlan type;
-  type.placement = std::make_shared<lanes::Placement>(partition_count, shard_of);
+  engine::TypePlan type;
+  type.placement = std::make_shared<engine::Placement>(partition_count, shard_of);
   type.type = std::make_shared<modules::EntityType>(nullptr, table_, this);
-  if (options_.is_durable) type.policy.durability = lanes::Durability::state;
+  if (options_.is_durable) type.policy.durability = engine::Durability::state;
   lane_->open_type(std::move(type));
-  lanes::SourcePlan source;
+  engine::SourcePlan source;
   source.type = journal::type_number("echo");
   source.message = modules::message_number("do");
   source.assignment = assignment_;
   source.commit_interval = std::chrono::milliseconds(chance_.once_in(2) ? 100 : 5'000);
   for (std::uint32_t number = 0; number < partition_count; ++number) {
     source.partitions.push_back({"in", Partition{static_cast<std::int32_t>(number)}, Offset{0}, std::nullopt,
-                                 std::make_shared<lanes::PartitionCounters>()});
+                                 std::make_shared<engine::PartitionCounters>()});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());
 }
 
-void GroupWorld::on_issue(const lanes::PartitionEvent& issue) {
-  using Kind = lanes::PartitionEvent::Kind;
+void GroupWorld::on_issue(const engine::PartitionEvent& issue) {
+  using Kind = engine::PartitionEvent::Kind;
   const Offset committed{at(issue.partition.value).committed};
   if (issue.kind == Kind::start_wanted) {
     starts_.push_back({issue.source, issue.assignment_id, committed, "",
@@ -199,7 +199,7 @@ void GroupWorld::round() {
   lane_->run_once();
   for (std::uint64_t steps = chance_.below(4); steps > 0; --steps) sender_->go_on();
   if (!starts_.empty() && chance_.once_in(4)) {
-    lane_->put([found = starts_.front()](lanes::Lane& lane) { lane.begin_partition(found); });
+    lane_->put([found = starts_.front()](engine::Lane& lane) { lane.begin_partition(found); });
     starts_.erase(starts_.begin());
   }
   if (evicted_until_ns_ && now_ns_ >= *evicted_until_ns_) {

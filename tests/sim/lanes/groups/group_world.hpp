@@ -63,7 +63,7 @@ class GroupWorld {
   static shoal_entity_type make_table();
   shoal_status receive(const shoal_turn& turn, shoal_bytes body);
   void start_host();
-  void on_issue(const lanes::PartitionEvent& issue);
+  void on_issue(const engine::PartitionEvent& issue);
   void round();
   void produce(std::int32_t number);
   void rebalance(std::int32_t number);
@@ -82,15 +82,15 @@ class GroupWorld {
   std::int64_t now_ns_ = 3'600'000'000'000;
   std::array<PartitionState, 3> partitions_;
   std::optional<std::int64_t> evicted_until_ns_;  // the host learns of its eviction only then
-  std::vector<lanes::FoundStart> starts_;         // looked up, but not yet given to the lane
+  std::vector<engine::FoundStart> starts_;        // looked up, but not yet given to the lane
   std::uint64_t revoked_ = 0;
   std::uint64_t lost_ = 0;
   std::string breach_;
   const std::shared_ptr<Assignment> assignment_ = std::make_shared<Assignment>();
   MemoryTopics topics_;
-  lanes::MemoryJournal journal_;
+  engine::MemoryJournal journal_;
   std::optional<MemorySender> sender_;
-  std::unique_ptr<lanes::Lane> lane_;
+  std::unique_ptr<engine::Lane> lane_;
 };
 
 }  // namespace shoal::sim::groups

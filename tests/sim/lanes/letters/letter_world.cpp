@@ -7,7 +7,7 @@
 namespace shoal::sim::letters {
 namespace {
 
-using lanes::ns_per_ms;
+using engine::ns_per_ms;
 
 std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) { return id.data[id.size - 1] % shards; }
 LetterWorld& world_at(void* state) { return *static_cast<LetterWorld*>(state); }
@@ -68,7 +68,7 @@ LetterWorld::LetterWorld(const Options& options) : HostSuccession(options.seed),
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
     if (is_dead_) return;
-    if (auto letter = lanes::read_letter(record.whole)) return topic_.push_back(std::move(*letter));
+    if (auto letter = engine::read_letter(record.whole)) return topic_.push_back(std::move(*letter));
     emitted.push_back(record.whole);
   };
   start_host();
@@ -81,22 +81,22 @@ void LetterWorld::start_host() {
     journal_.forget_before_last_end(shard);
     for (std::string& record : log.records) plant_bug(record);
   }
-  lanes::Lane::Options options;
+  engine::Lane::Options options;
   options.outputs = {{"out", {}}, {"letters", {}}};
   options.sinks = {"out"};
   if (!options_.retains_letters) options.dead_letter_routes.defaults[journal::type_number("book")] = 1;
-  options.on_issue = [](const lanes::PartitionEvent&) {};
+  options.on_issue = [](const engine::PartitionEvent&) {};
   options.checkpoint_bytes = 2'048;
   make_lane(std::move(options));
-  open(book_, options_.seed % 2 == 1 ? lanes::Durability::events : lanes::Durability::state);
-  open(relay_, lanes::Durability::none);
+  open(book_, options_.seed % 2 == 1 ? engine::Durability::events : engine::Durability::state);
+  open(relay_, engine::Durability::none);
 }
 
 // The relay reads its topic again while it is broken, which makes copies of its letters.
-void LetterWorld::open(const shoal_entity_type& table, lanes::Durability durability) {
-  const bool is_durable = durability != lanes::Durability::none;
-  lanes::TypePlan type;
-  type.placement = std::make_shared<lanes::Placement>(2, shard_of);
+void LetterWorld::open(const shoal_entity_type& table, engine::Durability durability) {
+  const bool is_durable = durability != engine::Durability::none;
+  engine::TypePlan type;
+  type.placement = std::make_shared<engine::Placement>(2, shard_of);
   type.type = std::make_shared<modules::EntityType>(nullptr, table, this);
   type.policy.durability = durability;
   type.policy.failure.backoff_min_ms = 1;
@@ -104,15 +104,15 @@ void LetterWorld::open(const shoal_entity_type& table, lanes::Durability durabil
   types_[table.name] = {type.type, type.placement, is_durable, true};
   lane_->open_type(std::move(type));
   if (!is_durable && !is_broken) return;
-  lanes::SourcePlan source;
-  source.source = lanes::SourceIndex{is_durable ? 0U : 1U};
+  engine::SourcePlan source;
+  source.source = engine::SourceIndex{is_durable ? 0U : 1U};
   source.type = journal::type_number(table.name);
   source.message = modules::message_number("do");
   source.commits = false;
   source.misplaced = config::MisplacedRecords::refuse;
   for (const std::int32_t partition : {0, 1}) {
-    source.partitions.push_back({table.name, Partition{partition}, Offset{0}, lanes::OutputIndex{1},
-                                 std::make_shared<lanes::PartitionCounters>()});
+    source.partitions.push_back({table.name, Partition{partition}, Offset{0}, engine::OutputIndex{1},
+                                 std::make_shared<engine::PartitionCounters>()});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());
 }
@@ -161,7 +161,7 @@ void LetterWorld::settle() {
 }
 
 std::string LetterWorld::notes_of(const std::string& id) {
-  lanes::Message message;
+  engine::Message message;
   message.type = journal::type_number("book");
   message.shard = ShardId{shard_of(to_bytes(id), 2)};
   message.id = id;
@@ -170,35 +170,35 @@ std::string LetterWorld::notes_of(const std::string& id) {
   return ask(std::move(message));
 }
 
-std::vector<lanes::Letter> LetterWorld::letters() const {
-  std::vector<lanes::Letter> all = topic_;
+std::vector<engine::Letter> LetterWorld::letters() const {
+  std::vector<engine::Letter> all = topic_;
   for (const std::uint32_t number : {0U, 1U}) {
-    const lanes::Shard* shard = lane_->find_shard(journal::type_number("book"), ShardId{number});
+    const engine::Shard* shard = lane_->find_shard(journal::type_number("book"), ShardId{number});
     for (const auto& [id, retained] : shard->journal()->emits().retained_letters())
-      all.push_back(lanes::read_letter(retained.record).value());
+      all.push_back(engine::read_letter(retained.record).value());
   }
-  std::ranges::stable_sort(all, {}, &lanes::Letter::order);
+  std::ranges::stable_sort(all, {}, &engine::Letter::order);
   return all;
 }
 
-void LetterWorld::submit(lanes::LetterAction action, std::vector<lanes::Letter> letters,
+void LetterWorld::submit(engine::LetterAction action, std::vector<engine::Letter> letters,
                          std::optional<Outcomes>& outcomes) {
   outcomes.reset();
-  lanes::deliver_letters({action, std::make_shared<const std::vector<lanes::Letter>>(std::move(letters)),
-                          deadline(),
-                          [this](const std::string& type) -> Result<lanes::Catalogue::Entry> {
-                            if (!types_.contains(type)) return error(ErrorCode::not_found, "no such type");
-                            return types_.at(type);
-                          },
-                          [this](const lanes::Placement&, lanes::Message& message) { return put(message); },
-                          [this, &outcomes](const std::vector<lanes::LetterResult>& results) {
-                            outcomes.emplace();
-                            for (const lanes::LetterResult& result : results)
-                              outcomes->push_back(is_dead_ ? lanes::LetterOutcome::retry : result.outcome);
-                          }});
+  engine::deliver_letters(
+      {action, std::make_shared<const std::vector<engine::Letter>>(std::move(letters)), deadline(),
+       [this](const std::string& type) -> Result<engine::Catalogue::Entry> {
+         if (!types_.contains(type)) return error(ErrorCode::not_found, "no such type");
+         return types_.at(type);
+       },
+       [this](const engine::Placement&, engine::Message& message) { return put(message); },
+       [this, &outcomes](const std::vector<engine::LetterResult>& results) {
+         outcomes.emplace();
+         for (const engine::LetterResult& result : results)
+           outcomes->push_back(is_dead_ ? engine::LetterOutcome::retry : result.outcome);
+       }});
 }
 
-LetterWorld::Outcomes LetterWorld::apply(lanes::LetterAction action, std::vector<lanes::Letter> letters) {
+LetterWorld::Outcomes LetterWorld::apply(engine::LetterAction action, std::vector<engine::Letter> letters) {
   std::optional<Outcomes> outcomes;
   submit(action, std::move(letters), outcomes);
   while (!outcomes) run_rounds(1);

@@ -29,7 +29,7 @@ class LetterWorld final : public HostSuccession {
     LetterBug bug = LetterBug::none;
     bool retains_letters = false;  // tells and replies have no dead-letter topic
   };
-  using Outcomes = std::vector<lanes::LetterOutcome>;
+  using Outcomes = std::vector<engine::LetterOutcome>;
 
   explicit LetterWorld(const Options& options);
   ~LetterWorld() override;
@@ -39,12 +39,12 @@ class LetterWorld final : public HostSuccession {
   void produce(const std::string& topic, std::int32_t partition, const SourceRecord& record);
   std::string notes_of(const std::string& id);
   // All copies in the dead-letter topic, and the letters that the logs retain, in replay order.
-  std::vector<lanes::Letter> letters() const;
+  std::vector<engine::Letter> letters() const;
   // `outcomes` is set when the call has ended, and must live until then.
-  void submit(lanes::LetterAction action, std::vector<lanes::Letter> letters,
+  void submit(engine::LetterAction action, std::vector<engine::Letter> letters,
               std::optional<Outcomes>& outcomes);
   // Submits the letters once, and waits for their outcomes.
-  Outcomes apply(lanes::LetterAction action, std::vector<lanes::Letter> letters);
+  Outcomes apply(engine::LetterAction action, std::vector<engine::Letter> letters);
 
   void run_rounds(std::uint64_t rounds) override;
   // Runs until no turn has run for a while.
@@ -60,15 +60,15 @@ class LetterWorld final : public HostSuccession {
   static shoal_entity_type make_table(const char* name);
   shoal_status receive(std::string& notes, const shoal_turn* turn, std::string_view body);
   shoal_status take_note(std::string& notes, const shoal_turn* turn, std::string_view note);
-  void open(const shoal_entity_type& table, lanes::Durability durability);
+  void open(const shoal_entity_type& table, engine::Durability durability);
   void start_host() override;
   void plant_bug(std::string& record) const;
 
   const Options options_;
   const shoal_entity_type book_ = make_table("book");
   const shoal_entity_type relay_ = make_table("relay");
-  std::vector<lanes::Letter> topic_;
-  std::map<std::string, lanes::Catalogue::Entry> types_;
+  std::vector<engine::Letter> topic_;
+  std::map<std::string, engine::Catalogue::Entry> types_;
 };
 
 }  // namespace shoal::sim::letters

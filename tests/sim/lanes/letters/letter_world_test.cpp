@@ -14,14 +14,14 @@
 namespace shoal::sim::letters {
 namespace {
 
-using lanes::Letter;
+using engine::Letter;
 using testing::ElementsAre;
-using enum lanes::LetterAction;
-using enum lanes::LetterOutcome;
+using enum engine::LetterAction;
+using enum engine::LetterOutcome;
 
 // Submits its letters in batches, and repeats those that get `retry`.
 struct Operator {
-  bool step(LetterWorld& world, lanes::LetterAction action) {
+  bool step(LetterWorld& world, engine::LetterAction action) {
     if (!outcomes) return true;
     for (auto index = std::ssize(*outcomes) - 1; index >= 0; --index) {
       if (outcomes->begin()[index] != retry) left.erase(left.begin() + index);
@@ -38,7 +38,7 @@ struct Operator {
   std::optional<LetterWorld::Outcomes> outcomes{std::in_place};
 };
 
-void operate(LetterWorld& world, lanes::LetterAction action, const std::vector<Letter>& letters) {
+void operate(LetterWorld& world, engine::LetterAction action, const std::vector<Letter>& letters) {
   std::array operators{Operator{letters}, Operator{letters}};
   int faults = 4;
   while (std::ranges::count_if(operators, [&](Operator& one) { return one.step(world, action); }) > 0) {
@@ -129,7 +129,7 @@ TEST_F(LetterStory, ALetterThatFailsAgainIsReplacedInItsLog) {
   const Letter second = world_.letters().front();
   EXPECT_NE(second.id, first.id);
   EXPECT_EQ(second.order, first.order);
-  EXPECT_EQ(second.header(lanes::letter_header::sender_id), "a0");
+  EXPECT_EQ(second.header(engine::letter_header::sender_id), "a0");
   EXPECT_THAT(world_.apply(discard, {second}), ElementsAre(done));
   EXPECT_TRUE(world_.letters().empty());
 }
@@ -149,7 +149,7 @@ TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
   const Letter before = fail("a0", "x");
   world_.lane().core().sources.set_paused({""});
   ASSERT_TRUE(
-      world_.lane().part<lanes::SourceCommands>().begin_reset(journal::type_number("book"), ShardId{0}));
+      world_.lane().part<engine::SourceCommands>().begin_reset(journal::type_number("book"), ShardId{0}));
   world_.restart();
   EXPECT_THAT(world_.apply(check, {before, fail("a0", "y")}), ElementsAre(obsolete, pending));
 }
@@ -157,7 +157,8 @@ TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
 TEST_F(LetterStory, OnlyItsIssuersResetMakesAMisplacedLetterObsolete) {
   const auto reset = [this](ShardId shard) {
     world_.lane().core().sources.set_paused({""});
-    ASSERT_TRUE(world_.lane().part<lanes::SourceCommands>().begin_reset(journal::type_number("book"), shard));
+    ASSERT_TRUE(
+        world_.lane().part<engine::SourceCommands>().begin_reset(journal::type_number("book"), shard));
     world_.settle();
     world_.restart();
     world_.settle();
@@ -178,8 +179,8 @@ TEST_F(LetterStory, OnlyItsIssuersResetMakesAMisplacedLetterObsolete) {
 TEST_F(LetterStory, ADroppedEmitIsSentOnce) {
   kafka::RecordCopy record = fail("a0", "x").record;
   record.headers.emplace(record.headers.begin(), "own", "header");
-  record.headers.emplace_back(lanes::letter_header::sink, "out");
-  const Letter letter = lanes::read_letter(record).value();
+  record.headers.emplace_back(engine::letter_header::sink, "out");
+  const Letter letter = engine::read_letter(record).value();
   EXPECT_THAT(world_.apply(replay, {letter, letter}), ElementsAre(done, settled));
   world_.settle();
   ASSERT_EQ(world_.emitted.size(), 1);
@@ -189,7 +190,8 @@ TEST_F(LetterStory, ADroppedEmitIsSentOnce) {
 
 TEST_F(LetterStory, OneDiscardTakesManyRequestsAndLogRecords) {
   std::vector<Letter> letters(10'000, fail("misplaced1", "x"));
-  for (std::size_t i = 0; i < letters.size(); ++i) letters[i].id = lanes::derive_letter_id(std::to_string(i));
+  for (std::size_t i = 0; i < letters.size(); ++i)
+    letters[i].id = engine::derive_letter_id(std::to_string(i));
   EXPECT_THAT(world_.apply(discard, letters), testing::Each(done));
   world_.settle();
   world_.restart();
@@ -201,7 +203,7 @@ TEST_F(LetterStory, ASkippedLetterStaysPending) {
   const auto with = [&letter](std::string_view name, const std::string& value) {
     kafka::RecordCopy record = letter.record;
     record.headers.emplace(record.headers.begin() + 1, name, value);
-    return lanes::read_letter(record).value();
+    return engine::read_letter(record).value();
   };
   world_.is_broken = false;
   EXPECT_THAT(world_.apply(replay, {with("shoal-cut", ""), with("shoal-message", "gone"),

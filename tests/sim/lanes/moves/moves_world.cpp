@@ -48,20 +48,20 @@ std::string text_of(const std::vector<std::uint64_t>& numbers) {
   return text;
 }
 
-std::vector<lanes::TimerQueue::Due> timers_of(lanes::Lane& lane) {
-  std::vector<lanes::TimerQueue::Due> all;
-  lanes::TimerQueue copy = lane.shared_state().timers;
+std::vector<engine::TimerQueue::Due> timers_of(engine::Lane& lane) {
+  std::vector<engine::TimerQueue::Due> all;
+  engine::TimerQueue copy = lane.shared_state().timers;
   while (const auto due = copy.pop_due(INT64_MAX)) {
     if (due->payload.owner.incarnation != 0) all.push_back(*due);
   }
   return all;
 }
 
-lanes::TypePolicy policy_of(const modules::EntityType& type) {
-  lanes::TypePolicy policy;
-  policy.durability = type.name == "diary"   ? lanes::Durability::events
-                      : type.name == "board" ? lanes::Durability::state
-                                             : lanes::Durability::none;
+engine::TypePolicy policy_of(const modules::EntityType& type) {
+  engine::TypePolicy policy;
+  policy.durability = type.name == "diary"   ? engine::Durability::events
+                      : type.name == "board" ? engine::Durability::state
+                                             : engine::Durability::none;
   return policy;
 }
 
@@ -150,7 +150,7 @@ MovesWorld::MovesWorld(Chance& chance, MoveBug bug)
     : chance_(chance), bug_(bug), gives_time_(chance.once_in(2) || bug != MoveBug::none) {
   topics_.on_sunk = [this](const SunkRecord& record) { sunk(record); };
   group_.emplace(make_lanes(), policy_of, limits_);
-  group_->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
+  group_->on_source_failed([this](const engine::SourcePlan& plan, const Error& why) {
     breach("source " + plan.name + ": " + why.message);
   });
   open_types();
@@ -165,27 +165,27 @@ MovesWorld::~MovesWorld() {
   }
 }
 
-std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
-  std::vector<std::unique_ptr<lanes::Lane>> made;
+std::vector<std::unique_ptr<engine::Lane>> MovesWorld::make_lanes() {
+  std::vector<std::unique_ptr<engine::Lane>> made;
   for (std::uint32_t index = 0; index < lanes_made; ++index) {
     senders_.push_back(std::make_unique<MemorySender>(MemorySender::Options{
         &topics_, &chance_, false, [this, index](std::span<const kafka::DeliveryReport> reports) {
           group_->lane(LaneIndex{index}).put(reports);
         }}));
-    lanes::Lane::Options options;
+    engine::Lane::Options options;
     options.index = LaneIndex{index};
     options.lane_count = lanes_made;
     options.sinks = {"out"};
     options.outputs = {{"out", {}}};
     options.producer = senders_.back().get();
     options.make_reader =
-        [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+        [this](const engine::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(*this));
     };
     options.random_seed = chance_.below(UINT32_MAX);
-    options.on_issue = [this](const lanes::PartitionEvent& issue) {
-      if (issue.kind == lanes::PartitionEvent::Kind::stopped ||
-          issue.kind == lanes::PartitionEvent::Kind::blocked)
+    options.on_issue = [this](const engine::PartitionEvent& issue) {
+      if (issue.kind == engine::PartitionEvent::Kind::stopped ||
+          issue.kind == engine::PartitionEvent::Kind::blocked)
         breach(issue.topic + ": " + issue.reason);
     };
     options.lease = std::chrono::milliseconds(50);
@@ -193,8 +193,8 @@ std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world, std::chrono::milliseconds) { static_cast<MovesWorld*>(world)->now_ns_ += ms; }, this};
-    made.push_back(lanes::make_lane(std::move(options)));
-    made.back()->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
+    made.push_back(engine::make_lane(std::move(options)));
+    made.back()->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
   }
   return made;
 }
@@ -203,16 +203,16 @@ void MovesWorld::open_types() {
   for (std::uint32_t type = 0; type < type_names.size(); ++type) {
     const std::string name = type_names[type];
     types_.push_back(group_->open_type({registry().find_type(name)},
-                                       std::make_shared<lanes::Placement>(shards_made, partition_of_id)));
-    lanes::SourcePlan source;
-    source.source = lanes::SourceIndex{type};
+                                       std::make_shared<engine::Placement>(shards_made, partition_of_id)));
+    engine::SourcePlan source;
+    source.source = engine::SourceIndex{type};
     source.name = source.group = name;
     source.type = types_.back()->number;
     source.message = modules::message_number("do");
     source.commit_interval = std::chrono::milliseconds(20);
     for (std::uint32_t shard = 0; shard < shards_made; ++shard) {
       source.partitions.push_back({name, Partition{static_cast<std::int32_t>(shard)}, Offset{0}, std::nullopt,
-                                   std::make_shared<lanes::PartitionCounters>()});
+                                   std::make_shared<engine::PartitionCounters>()});
     }
     sources_.push_back(source);
     group_->open_source(*types_.back(), source);
@@ -270,14 +270,14 @@ void MovesWorld::ask(const std::string& entity, const std::string& body) {
   const std::string id = entity.substr(entity.find('/') + 1);
   const auto type = static_cast<std::size_t>(
       std::ranges::find(type_names, entity.substr(0, entity.find('/'))) - type_names.begin());
-  lanes::Message message;
+  engine::Message message;
   message.type = types_[type]->number;
   message.shard = ShardId{static_cast<std::uint32_t>(id.back() - '0')};
   message.id = id;
   message.message = sources_[type].message;
   message.body = type == 0 ? "read" : body;
-  message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 20'000 * ms));
-  message.on_reply = [this, entity](Result<lanes::Reply> reply) {
+  message.deadline = engine::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 20'000 * ms));
+  message.on_reply = [this, entity](Result<engine::Reply> reply) {
     --waiting_;
     ++run_.answers;
     answers_[entity] = reply ? reply.value().body : "not: " + reply.error().message;
@@ -311,15 +311,15 @@ void MovesWorld::close(const ShardKey& key) {
 }
 
 void MovesWorld::plant_remains(const ShardKey& key) {
-  lanes::Lane& lane = group_->lane(*types_[key.first], ShardId{key.second});
-  lanes::Shard* shard = lane.find_shard(types_[key.first]->number, ShardId{key.second});
+  engine::Lane& lane = group_->lane(*types_[key.first], ShardId{key.second});
+  engine::Shard* shard = lane.find_shard(types_[key.first]->number, ShardId{key.second});
   if (shard == nullptr) return;
   if (bug_ == MoveBug::forgets_list)
     remains_[key] = [&lane, shard] {
-      lane.shared_state().lists[lanes::ShardList::resending].push_back(shard);
+      lane.shared_state().lists[engine::ShardList::resending].push_back(shard);
     };
   if (bug_ != MoveBug::keeps_timer) return;
-  for (const lanes::TimerQueue::Due& due : timers_of(lane)) {
+  for (const engine::TimerQueue::Due& due : timers_of(lane)) {
     if (lane.find_shard(due.payload.owner.type, due.payload.owner.shard) == shard)
       remains_[key] = [&lane, due] { lane.shared_state().timers.add(due.due_ns, due.payload); };
   }
@@ -327,23 +327,23 @@ void MovesWorld::plant_remains(const ShardKey& key) {
 
 // All that stands in the lane's lists is of shards that it has. Anything else is taken out, so that the run
 // can end.
-void MovesWorld::check_remains(lanes::Lane& lane) {
+void MovesWorld::check_remains(engine::Lane& lane) {
   for (const auto& [key, has_closed] : away_) {
     if (has_closed && remains_.contains(key)) remains_.extract(key).mapped()();
   }
-  std::vector<const lanes::Shard*> here;
+  std::vector<const engine::Shard*> here;
   for (const auto& type : types_)
-    lane.for_each_shard(type->number, [&](lanes::Shard& one) { here.push_back(&one); });
-  const auto is_gone = [&](const lanes::Shard* shard) { return std::ranges::count(here, shard) == 0; };
-  const auto is_of_gone = [&](const lanes::EntityRef& entity) {
+    lane.for_each_shard(type->number, [&](engine::Shard& one) { here.push_back(&one); });
+  const auto is_gone = [&](const engine::Shard* shard) { return std::ranges::count(here, shard) == 0; };
+  const auto is_of_gone = [&](const engine::EntityRef& entity) {
     return is_gone(lane.find_shard(entity.type, entity.shard));
   };
-  lanes::ShardSharedState& around = lane.shared_state();
+  engine::ShardSharedState& around = lane.shared_state();
   std::size_t listed = std::erase_if(around.ready, is_of_gone);
-  for (std::size_t list = 0; list < lanes::shard_list_count; ++list)
-    listed += std::erase_if(around.lists[static_cast<lanes::ShardList>(list)], is_gone);
+  for (std::size_t list = 0; list < engine::shard_list_count; ++list)
+    listed += std::erase_if(around.lists[static_cast<engine::ShardList>(list)], is_gone);
   if (listed > 0) breach("a shard that has closed stands in a list");
-  for (const lanes::TimerQueue::Due& due : timers_of(lane)) {
+  for (const engine::TimerQueue::Due& due : timers_of(lane)) {
     if (is_of_gone(due.payload.owner) && around.timers.cancel(due.id))
       breach("a shard that has closed has a timer");
   }
@@ -359,11 +359,11 @@ void MovesWorld::open(const ShardKey& key) {
 void MovesWorld::open_beside(const ShardKey& key) {
   const ShardId shard{key.second};
   const std::uint32_t lane = (types_[key.first]->placement->lane_of(shard).value + 1) % lanes_made;
-  lanes::SourcePlan source = sources_[key.first];
+  engine::SourcePlan source = sources_[key.first];
   source.partitions = {source.partitions[key.second]};
   source.partitions.front().start =
       Offset{topics_.partition(source.name, source.partitions.front().partition.value).committed};
-  group_->lane(LaneIndex{lane}).put([source, shard](lanes::Lane& self) {
+  group_->lane(LaneIndex{lane}).put([source, shard](engine::Lane& self) {
     if (self.find_shard(source.type, shard) != nullptr) return;
     self.open_shard(source.type, shard);
     SHOAL_ASSERT(self.open_source(source).has_value());
@@ -426,7 +426,7 @@ void MovesWorld::end_in_quiet() {
       if (group_->lane(LaneIndex{lane}).counters().waiting.tells > 0) return false;
     }
     const auto has_reminders = [](const auto& type) {
-      return type->sum(&lanes::TypeCounters::reminders) > 0;
+      return type->sum(&engine::TypeCounters::reminders) > 0;
     };
     return now_ns_ > from_ns && std::ranges::none_of(types_, has_reminders);
   };
@@ -466,13 +466,13 @@ void MovesWorld::check_that_nothing_is_left() {
   const std::int64_t until_ns = now_ns_ + 300 * ms;  // some ticks
   if (!run_until("ticks", [&] { return now_ns_ > until_ns; })) return;
   for (std::uint32_t index = 0; index < lanes_made; ++index) {
-    lanes::Lane& lane = group_->lane(LaneIndex{index});
+    engine::Lane& lane = group_->lane(LaneIndex{index});
     if (lane.counters().waiting.timers != 0) breach("a lane without shards has timers");
     if (lane.counters().waiting.asks != 0) breach("a lane without shards has asks");
     for (std::uint32_t type = 0; type < type_names.size(); ++type) {
       lane.for_each_shard(types_[type]->number,
-                          [&](lanes::Shard&) { breach("a shard that has closed is there"); });
-      lane.with_source(lanes::SourceIndex{type}, [&](lanes::SourceReader& reader) {
+                          [&](engine::Shard&) { breach("a shard that has closed is there"); });
+      lane.with_source(engine::SourceIndex{type}, [&](engine::SourceReader& reader) {
         if (!reader.partitions().empty()) breach("a partition that was given back is read");
       });
     }

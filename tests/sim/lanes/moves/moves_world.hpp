@@ -63,7 +63,7 @@ class MovesWorld {
     Numbers wants;  // records of its topic, in their order, and what others tell it
   };
 
-  std::vector<std::unique_ptr<lanes::Lane>> make_lanes();
+  std::vector<std::unique_ptr<engine::Lane>> make_lanes();
   void open_types();
   void step();
   void run_lane(std::uint32_t lane);
@@ -79,7 +79,7 @@ class MovesWorld {
   bool run_until(const char* what, const std::function<bool()>& is_done);
   void end_in_quiet();
   void plant_remains(const ShardKey& key);
-  void check_remains(lanes::Lane& lane);
+  void check_remains(engine::Lane& lane);
   void check_numbers();
   void check_that_nothing_is_left();
   bool all_is_committed() const;
@@ -91,14 +91,14 @@ class MovesWorld {
   std::int64_t now_ns_ = 3'600'000'000'000;
   MovesRun run_;
   MemoryTopics topics_;
-  lanes::MemoryJournal journal_;
+  engine::MemoryJournal journal_;
   std::vector<std::unique_ptr<MemorySender>> senders_;  // by lane
-  lanes::ActiveLimits limits_;
-  std::optional<lanes::LaneGroup> group_;
-  std::vector<std::shared_ptr<const lanes::OpenType>> types_;
-  std::vector<lanes::SourcePlan> sources_;  // by type
-  std::map<ShardKey, bool> away_;           // shards that close: whether they have closed
-  std::map<std::string, Entity> entities_;  // by TYPE/ID
+  engine::ActiveLimits limits_;
+  std::optional<engine::LaneGroup> group_;
+  std::vector<std::shared_ptr<const engine::OpenType>> types_;
+  std::vector<engine::SourcePlan> sources_;  // by type
+  std::map<ShardKey, bool> away_;            // shards that close: whether they have closed
+  std::map<std::string, Entity> entities_;   // by TYPE/ID
   std::map<std::string, std::string> answers_;
   bool has_closed_ = false;                            // a shard has, in the round at hand
   std::map<ShardKey, std::function<void()>> remains_;  // that a planted bug leaves when the shard has closed

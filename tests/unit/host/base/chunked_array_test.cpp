@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(ChunkedArrayTest, GrowthAllocatesOneChunkAndMovesNoFullOne) {
@@ -39,4 +39,4 @@ TEST(ChunkedArrayTest, ExtendingResetsTheNewElementsOnly) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include <random>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 struct HashIndexTest : testing::Test {
@@ -106,4 +106,4 @@ TEST_F(HashIndexTest, AValueIsReplacedAmongOthersWithTheSameHash) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

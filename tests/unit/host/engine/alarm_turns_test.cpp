@@ -12,7 +12,7 @@
 #include "host/features/inspection/lane/entity_details.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // "set TIME" sets the alarm, and "put KEY" puts a row of 10 kB. The type is its own upstream.
@@ -259,4 +259,4 @@ TEST_F(AlarmTurnsPart, AnEntityWithAnAlarmShowsItAndDoesNotExpire) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 #include "tests/unit/host/engine/gate.hpp"
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -415,4 +415,4 @@ TEST_F(BlockingTest, AShardClosesWhenATurnThatIsOutHasComeBack) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -105,4 +105,4 @@ TEST_F(LeasedLanes, ALaneResumesWithANewLeaseAndStopsWithoutOne) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

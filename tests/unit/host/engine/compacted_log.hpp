@@ -3,7 +3,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 
 class CompactedLogTest : public DurableTest {
  protected:
@@ -34,4 +34,4 @@ class CompactedLogTest : public DurableTest {
   }
 };
 
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

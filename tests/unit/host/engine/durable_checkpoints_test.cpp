@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 // A recovery causes a checkpoint, of entities that are active and of those that are not; what the log held
@@ -68,4 +68,4 @@ TEST_P(DurableTest, TurnsThatFailAllTheTimeHoldNoCheckpoint) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -32,7 +32,7 @@
 #include "tests/unit/host/engine/memory_states.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 
 inline constexpr std::uint32_t shard_count = 4;
 
@@ -186,7 +186,7 @@ class Host {
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     asked.on_reply = [promise](Result<Reply> reply) { promise->set_value(std::move(reply)); };
     auto message_batch = std::make_unique<MessageBatch>();
-    lanes::add(*message_batch, asked);
+    engine::add(*message_batch, asked);
     EXPECT_TRUE(lane_->put(message_batch));
     return promise->get_future();
   }
@@ -250,7 +250,7 @@ class Host {
   }
   std::string query(const std::string& id) { return ask(id, "look", "{}"); }
 
-  void await_tick() { lanes::await_tick(*lane_); }
+  void await_tick() { engine::await_tick(*lane_); }
   const TypeCounters& counters() const { return *counters_; }
   const LaneCounters& lane_counters() const { return lane_->counters(); }
 
@@ -295,4 +295,4 @@ class DurableTest : public testing::TestWithParam<Kind> {
   modules::Registry registry_{modules::Registry::Options{directory_ / "copies", log_.function(), "0.1.0"}};
 };
 
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

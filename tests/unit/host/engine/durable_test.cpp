@@ -13,7 +13,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 // What a log holds of an entity, and which emits it has.
@@ -467,4 +467,4 @@ INSTANTIATE_TEST_SUITE_P(Each, DurableTest,
                          });
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

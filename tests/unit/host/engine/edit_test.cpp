@@ -9,7 +9,7 @@
 #include "host/features/repair/lane/edit_run.hpp"
 #include "tests/unit/host/engine/compacted_log.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 using management::EditStatus;
@@ -168,4 +168,4 @@ INSTANTIATE_TEST_SUITE_P(Each, EditTest,
                          });
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

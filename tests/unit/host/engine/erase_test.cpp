@@ -3,7 +3,7 @@
 
 #include "tests/unit/host/engine/compacted_log.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 class EraseTest : public CompactedLogTest {};
@@ -185,4 +185,4 @@ INSTANTIATE_TEST_SUITE_P(Each, EraseTest,
                          });
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

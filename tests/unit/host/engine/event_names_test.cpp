@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using durable_test::Host;
@@ -218,4 +218,4 @@ TEST(EventNamesTest, EventsWithoutTheStateBeforeThemStopOnlyTheirEntity) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/read_ahead_hosts.hpp"
 
-namespace shoal::lanes::read_ahead_test {
+namespace shoal::engine::read_ahead_test {
 namespace {
 
 constexpr std::int64_t limit_ms = 4'000;
@@ -153,4 +153,4 @@ INSTANTIATE_TEST_SUITE_P(Each, ExpiryTest,
                          [](const auto& each) { return std::string(each.param.name); });
 
 }  // namespace
-}  // namespace shoal::lanes::read_ahead_test
+}  // namespace shoal::engine::read_ahead_test

@@ -13,7 +13,7 @@
 
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // A FIFO that one turn blocks on, from when it opens it until `open`.
 class Gate {
@@ -50,4 +50,4 @@ class Gate {
   int writer_ = -1;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

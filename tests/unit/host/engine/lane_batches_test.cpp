@@ -10,7 +10,7 @@
 #include "tests/unit/host/engine/durable_host.hpp"
 #include "tests/unit/host/engine/memory_records.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 using testing::ElementsAre;
@@ -101,7 +101,7 @@ class LaneBatchesTest : public testing::Test {
     message.deadline = Clock::time_point::max();
     message.on_reply = std::move(on_reply);
     auto message_batch = std::make_unique<MessageBatch>();
-    lanes::add(*message_batch, message);
+    engine::add(*message_batch, message);
     EXPECT_TRUE(lane_->put(message_batch));
   }
 
@@ -404,4 +404,4 @@ TEST_F(LaneBatchesTest, TheLogKnowsTheLastRecord) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -9,7 +9,7 @@
 #include "journal/file/posix_storage.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 constexpr std::uint64_t log_segment_bytes = 64 * 1024;
@@ -84,4 +84,4 @@ TEST_F(LaneCheckpointsTest, ShardsThatWriteNothingReleaseWhatAnotherWrites) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

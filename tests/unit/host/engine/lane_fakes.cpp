@@ -5,7 +5,7 @@
 
 #include "host/engine/messages/message.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 namespace {
 
@@ -298,4 +298,4 @@ void LanePartTest::acknowledge() {
   outflow_.outputs().take_reports();
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

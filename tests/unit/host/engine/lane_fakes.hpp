@@ -16,7 +16,7 @@
 #include "host/engine/shards/durable_shards.hpp"
 #include "tests/unit/host/engine/memory_log.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 using Lines = std::vector<std::string>;
 
@@ -130,4 +130,4 @@ class LanePartTest : public testing::Test {
   LaneOptions options();
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 constexpr std::int64_t second_ns = 1'000'000'000;
@@ -107,4 +107,4 @@ TEST_F(LaneJournalTest, ShardsForWhichThereIsNoNumberStayClosed) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -4,7 +4,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class LaneLoadsTest : public LanePartTest {
@@ -79,4 +79,4 @@ TEST_F(LaneLoadsTest, MemoryAndLogGrowWithTheEntities) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

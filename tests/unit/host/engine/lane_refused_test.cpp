@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 using Mood = AlertSink::Mood;
@@ -118,4 +118,4 @@ INSTANTIATE_TEST_SUITE_P(Durabilities, LaneRefusedTest,
                          name_of);
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

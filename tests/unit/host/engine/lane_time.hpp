@@ -11,7 +11,7 @@
 #include "host/engine/lane.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The machine's clocks, which a test stops while it does something that must precede a timeout. A lane goes
 // on running messages meanwhile, but no more ticks, timers or deadlines become due. Any thread; outlives its
@@ -69,4 +69,4 @@ inline void await_tick(Lane& lane) {
   EXPECT_TRUE(comes_true([&] { return has_ticked->load(); })) << "the lane does not tick";
 }
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include "tests/unit/host/engine/durable_host.hpp"
 #include "tests/unit/host/engine/memory_records.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 using testing::ElementsAre;
@@ -65,7 +65,7 @@ class LostJournalTest : public testing::Test {
       answer = reply ? reply.value().body : reply.error().message;
     };
     auto message_batch = std::make_unique<MessageBatch>();
-    lanes::add(*message_batch, query);
+    engine::add(*message_batch, query);
     EXPECT_TRUE(lane_->put(message_batch));
     for (int round = 0; round < 1'000; ++round) lane_->run_once();
     return answer;
@@ -117,4 +117,4 @@ TEST_F(LostJournalTest, ALogThatLacksOnePartitionHoldsThatOneAlone) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -25,7 +25,7 @@
 #include "shoal/base/assert.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // The disk. Any thread.
 struct MemoryJournal {
@@ -261,4 +261,4 @@ class MemoryLog final : public journal::LaneLog {
   std::list<std::string> chunks_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -16,7 +16,7 @@
 #include "host/kafka/partition_reader.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 
 inline constexpr std::size_t taken_at_once = 2;
 
@@ -86,4 +86,4 @@ class Records final : public kafka::PartitionReader {
   std::deque<std::string> out_;
 };
 
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -19,7 +19,7 @@
 #include "tests/store_order.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 // Any thread.
 class MemoryStates final : public journal::StateStore {
@@ -143,4 +143,4 @@ class MemoryStates final : public journal::StateStore {
   std::map<journal::LogShard, Shard> shards_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 class PublishTest : public DurableTest {
@@ -99,4 +99,4 @@ INSTANTIATE_TEST_SUITE_P(Each, PublishTest,
                          [](const auto& test) { return std::string(test.param.type); });
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -19,7 +19,7 @@
 #include "tests/unit/host/engine/memory_states.hpp"
 #include "tests/unit/host/engine/tally_type.hpp"
 
-namespace shoal::lanes::read_ahead_test {
+namespace shoal::engine::read_ahead_test {
 
 using tally::Tally;
 using State = ReadAheadProgress::State;
@@ -114,7 +114,7 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.clock = {
         now, now, [](void* test, std::chrono::milliseconds) { static_cast<ReadAheadTest*>(test)->serve(); },
         this};
-    auto lane = lanes::make_lane(std::move(options));
+    auto lane = engine::make_lane(std::move(options));
     std::unique_ptr<journal::LaneLog> log = GetParam().is_kafka ? make_kafka_log(host) : make_file_log(host);
     host.logs.push_back(log.get());
     lane->use_log(std::move(log));
@@ -258,4 +258,4 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
   std::deque<Host> hosts_;
 };
 
-}  // namespace shoal::lanes::read_ahead_test
+}  // namespace shoal::engine::read_ahead_test

@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/read_ahead_hosts.hpp"
 
-namespace shoal::lanes::read_ahead_test {
+namespace shoal::engine::read_ahead_test {
 namespace {
 
 using testing::HasSubstr;
@@ -283,4 +283,4 @@ INSTANTIATE_TEST_SUITE_P(InMemory, ReadAheadTest,
 INSTANTIATE_TEST_SUITE_P(Stored, ReadAheadStoreTest, testing::ValuesIn(with_stores), name_of);
 
 }  // namespace
-}  // namespace shoal::lanes::read_ahead_test
+}  // namespace shoal::engine::read_ahead_test

@@ -13,7 +13,7 @@
 
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -257,4 +257,4 @@ TEST_F(ReceiptParkTest, AParkedEntityHasProcessedNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -368,4 +368,4 @@ INSTANTIATE_TEST_SUITE_P(Each, RememberRateTest, testing::Values(kinds_tested[0]
                          [](const auto& test) { return std::string(test.param.name); });
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using durable_test::Host;
@@ -460,4 +460,4 @@ INSTANTIATE_TEST_SUITE_P(Each, ReminderTest, testing::Values("diary", "pad"),
                          [](const auto& test) { return test.param; });
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

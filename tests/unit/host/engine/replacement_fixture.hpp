@@ -13,7 +13,7 @@
 #include "tests/unit/host/engine/durable_host.hpp"
 #include "tests/unit/host/engine/tally_type.hpp"
 
-namespace shoal::lanes::tally {
+namespace shoal::engine::tally {
 
 using modules::Rollout;
 
@@ -151,4 +151,4 @@ inline std::string name_of_kind(const testing::TestParamInfo<Kind>& each) {
   return std::array{"plain", "blocking", "state", "events"}.at(static_cast<std::size_t>(each.param));
 }
 
-}  // namespace shoal::lanes::tally
+}  // namespace shoal::engine::tally

@@ -7,7 +7,7 @@
 
 #include "tests/unit/host/engine/replacement_fixture.hpp"
 
-namespace shoal::lanes::tally {
+namespace shoal::engine::tally {
 namespace {
 
 TEST_P(ReplacementTest, TheShareSaysWhoSwitchesAndTheOldGenerationIsReleased) {
@@ -322,4 +322,4 @@ INSTANTIATE_TEST_SUITE_P(Kinds, VolatileReplacementTest, testing::Values(Kind::p
 INSTANTIATE_TEST_SUITE_P(Kinds, BlockingReplacementTest, testing::Values(Kind::blocking), name_of_kind);
 
 }  // namespace
-}  // namespace shoal::lanes::tally
+}  // namespace shoal::engine::tally

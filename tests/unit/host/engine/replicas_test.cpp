@@ -9,7 +9,7 @@
 #include "shoal/json.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 class ReplicasTest : public testing::Test {
@@ -188,4 +188,4 @@ TEST_F(ReplicasTest, ReadsOnAllThreadsNeverGoBackDuringChanges) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

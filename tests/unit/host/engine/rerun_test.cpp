@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/replacement_fixture.hpp"
 
-namespace shoal::lanes::tally {
+namespace shoal::engine::tally {
 namespace {
 
 class RerunTest : public ReplacementTest {
@@ -161,4 +161,4 @@ INSTANTIATE_TEST_SUITE_P(Kinds, StateRerunTest, testing::Values(Kind::state), na
 INSTANTIATE_TEST_SUITE_P(Kinds, EventsRerunTest, testing::Values(Kind::events), name_of_kind);
 
 }  // namespace
-}  // namespace shoal::lanes::tally
+}  // namespace shoal::engine::tally

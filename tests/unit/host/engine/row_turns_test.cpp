@@ -8,7 +8,7 @@
 #include "host/engine/inputs/inspection.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // "put KEY" puts a row of 10 kB, "spoil KEY" does so and fails, and "drop KEY" erases the row. `on_reminder`
@@ -147,4 +147,4 @@ TEST_F(RowTurnsPart, ABacklogOfRemindersDoesNotWaitForTicks) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

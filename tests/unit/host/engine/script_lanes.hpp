@@ -26,7 +26,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ScriptLanes : public testing::Test {
  protected:
@@ -215,4 +215,4 @@ class ScriptLanes : public testing::Test {
   std::vector<std::unique_ptr<Lane>> lanes_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

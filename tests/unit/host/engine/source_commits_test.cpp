@@ -9,7 +9,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -105,7 +105,7 @@ class SourceCommitsTest : public testing::Test {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(group_));
     };
     options.on_issue = [this](const PartitionEvent& issue) { issues_.push_back(issue); };
-    lane_ = lanes::make_lane(std::move(options));
+    lane_ = engine::make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
   }
@@ -352,4 +352,4 @@ TEST_F(SourceCommitsTest, AShardThatHasLostItsLogCommitsNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes::durable_test {
+namespace shoal::engine::durable_test {
 namespace {
 
 class StoredTest : public DurableTest {
@@ -268,4 +268,4 @@ INSTANTIATE_TEST_SUITE_P(Each, StoredTest,
                          [](const auto& test) { return std::string(test.param.type); });
 
 }  // namespace
-}  // namespace shoal::lanes::durable_test
+}  // namespace shoal::engine::durable_test

@@ -17,7 +17,7 @@
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes::tally {
+namespace shoal::engine::tally {
 
 inline constexpr std::uint64_t hour_ms = 3'600'000;
 
@@ -214,4 +214,4 @@ class Tally {
   shoal_entity_type table_{};
 };
 
-}  // namespace shoal::lanes::tally
+}  // namespace shoal::engine::tally

@@ -15,7 +15,7 @@
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "tests/sampling.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 enum class What : std::uint8_t {
@@ -239,4 +239,4 @@ TEST(TellPropertyTest, EachTellTakesEffectOnceAndInOrder) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

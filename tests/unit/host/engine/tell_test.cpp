@@ -21,7 +21,7 @@
 #include "tests/unit/host/engine/memory_log.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t bank_lanes = 2;
@@ -90,7 +90,7 @@ class Bank {
     asked.on_reply = [promise](Result<Reply> reply) { promise->set_value(std::move(reply)); };
     auto message_batch = std::make_unique<MessageBatch>();
     Lane& lane = *lanes_[asked.shard.value % bank_lanes];
-    lanes::add(*message_batch, asked);
+    engine::add(*message_batch, asked);
     EXPECT_TRUE(comes_true([&] { return lane.put(message_batch); })) << "its inbox stays full";
     return promise->get_future();
   }
@@ -426,4 +426,4 @@ INSTANTIATE_TEST_SUITE_P(Routes, TellTest,
                          });
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

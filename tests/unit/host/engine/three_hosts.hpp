@@ -16,7 +16,7 @@
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class ThreeHosts : public testing::Test {
  protected:
@@ -185,4 +185,4 @@ class ThreeHosts : public testing::Test {
   bool is_join_known_ = true;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class WaitingTest : public ScriptLanes {
@@ -77,4 +77,4 @@ TEST_F(WaitingTest, AsksAndTheirTimersAreSeen) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

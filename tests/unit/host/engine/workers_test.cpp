@@ -4,7 +4,7 @@
 #include "host/features/inspection/lane/entity_details.hpp"
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ScriptWorkers : public ScriptLanes {
@@ -39,4 +39,4 @@ TEST_F(ScriptWorkers, StartWithoutAMessageAndAgainAfterTheyEnd) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

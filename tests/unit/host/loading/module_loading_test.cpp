@@ -60,9 +60,9 @@ class ModuleLoadingTest : public testing::Test {
     return config;
   }
 
-  static std::vector<std::unique_ptr<lanes::Lane>> make_lane() {
-    std::vector<std::unique_ptr<lanes::Lane>> made;
-    made.push_back(lanes::make_lane(lanes::Lane::Options{}));
+  static std::vector<std::unique_ptr<engine::Lane>> make_lane() {
+    std::vector<std::unique_ptr<engine::Lane>> made;
+    made.push_back(engine::make_lane(engine::Lane::Options{}));
     return made;
   }
 
@@ -96,10 +96,10 @@ class ModuleLoadingTest : public testing::Test {
                                  if (text == "configure") may_go_on_.wait();
                                },
                                "0.1.0"}};
-  lanes::ActiveLimits limits_;
-  lanes::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return lanes::TypePolicy{}; },
-                          limits_};
-  lanes::TypeDirectory types_;
+  engine::ActiveLimits limits_;
+  engine::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return engine::TypePolicy{}; },
+                           limits_};
+  engine::TypeDirectory types_;
   std::vector<modules::Strategy> strategies_;
   SinkWriters writers_{registry_.formats(), [] {}};
   std::optional<ModuleLoading> loading_;

@@ -44,13 +44,13 @@ class ShardReconcilerTest : public testing::Test {
     lanes_.join();
   }
 
-  std::vector<std::unique_ptr<lanes::Lane>> make_lane() {
-    lanes::Lane::Options options;
+  std::vector<std::unique_ptr<engine::Lane>> make_lane() {
+    engine::Lane::Options options;
     options.host_number = self.value;
-    options.hosts = std::make_shared<lanes::Hosts>(self.value);
-    options.on_shard = [this](const lanes::ShardEvent& event) { reconciler_.on_shard_event(event); };
-    std::vector<std::unique_ptr<lanes::Lane>> made;
-    made.push_back(lanes::make_lane(std::move(options)));
+    options.hosts = std::make_shared<engine::Hosts>(self.value);
+    options.on_shard = [this](const engine::ShardEvent& event) { reconciler_.on_shard_event(event); };
+    std::vector<std::unique_ptr<engine::Lane>> made;
+    made.push_back(engine::make_lane(std::move(options)));
     return made;
   }
 
@@ -76,7 +76,7 @@ class ShardReconcilerTest : public testing::Test {
     table.name = name;
     table.slot_size = table.slot_alignment = 8;
     lanes_.open_type({std::make_shared<modules::EntityType>(nullptr, table, nullptr)},
-                     std::make_shared<lanes::Placement>(shards, kafka::partition_of), "murmur2");
+                     std::make_shared<engine::Placement>(shards, kafka::partition_of), "murmur2");
   }
 
   // The next table has one shard of cars, at that member.
@@ -100,9 +100,9 @@ class ShardReconcilerTest : public testing::Test {
 
   const sharding::ShardKey key_{to_sharding(journal::type_number("cars")), ShardId{0}};
   std::array<shoal_entity_type, 2> tables_{};
-  lanes::ActiveLimits limits_;
-  lanes::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return lanes::TypePolicy{}; },
-                          limits_};
+  engine::ActiveLimits limits_;
+  engine::LaneGroup lanes_{make_lane(), [](const modules::EntityType&) { return engine::TypePolicy{}; },
+                           limits_};
   OfferedStrategies strategies_;
   ShardReconciler reconciler_{reconciler_options()};
   sharding::Report report_;  // the last one
@@ -131,12 +131,12 @@ TEST_F(ShardReconcilerTest, TheCoordinatorHearsOfLoadsAtTheStartAndInIntervalsAl
 
   std::promise<void> advance;
   const auto is_stuck = std::make_shared<std::atomic<bool>>(false);
-  lanes_.lane(LaneIndex{0}).put([is_stuck, gone_on = advance.get_future().share()](lanes::Lane&) {
+  lanes_.lane(LaneIndex{0}).put([is_stuck, gone_on = advance.get_future().share()](engine::Lane&) {
     *is_stuck = true;
     gone_on.wait();
   });
   ASSERT_TRUE(comes_true([&] { return is_stuck->load(); }));
-  lanes::ShardLoad& load = lanes_.types().front()->loads->front();
+  engine::ShardLoad& load = lanes_.types().front()->loads->front();
   load.memory_bytes = 70;
   load.log_bytes = 80;
   for (int round = 0; round < 2; ++round) {
@@ -202,12 +202,12 @@ TEST_F(ShardReconcilerTest, AShardWithoutALogThatStaysTakesTheMessagesOfItsNewDe
   ASSERT_TRUE(reports(Phase::open));
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
-  std::promise<lanes::DecisionStamp> stamp;
+  std::promise<engine::DecisionStamp> stamp;
   auto told = stamp.get_future();
-  lanes_.lane(LaneIndex{0}).put([&](lanes::Lane& lane) {
+  lanes_.lane(LaneIndex{0}).put([&](engine::Lane& lane) {
     stamp.set_value(lane.find_shard(to_lanes(key_.type), key_.shard)->decision());
   });
-  EXPECT_EQ(told.get(), lanes::stamp_of(2));
+  EXPECT_EQ(told.get(), engine::stamp_of(2));
 }
 
 TEST_F(ShardReconcilerTest, AShardWhoseClaimIsRefusedClosesAndNamesTheDecisionThatStands) {
@@ -215,7 +215,7 @@ TEST_F(ShardReconcilerTest, AShardWhoseClaimIsRefusedClosesAndNamesTheDecisionTh
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
   reconciler_.on_shard_event(
-      {lanes::ShardEvent::Kind::taken, to_lanes(key_.type), key_.shard, journal::Decision{3, 4}});
+      {engine::ShardEvent::Kind::taken, to_lanes(key_.type), key_.shard, journal::Decision{3, 4}});
   ASSERT_TRUE(reports(Phase::refused));
   EXPECT_EQ(report_.shards.front().standing, (sharding::Decision{3, 4}));
   give_to(self);
@@ -227,7 +227,7 @@ TEST_F(ShardReconcilerTest, AShardWithANewerStateVersionClosesAndASecondTryIsNoM
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
   reconciler_.on_shard_event(
-      {lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, 7});
+      {engine::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, 7});
   ASSERT_TRUE(reports(Phase::waiting));
   EXPECT_EQ(report_.shards.front().state_version, 7U);
   now_ms_ += 100;
@@ -253,7 +253,7 @@ TEST_F(ShardReconcilerTest, TheOfferedAndTheReportedStateVersionRiseAndFall) {
   open_type("cars", 1);
   give_to(self);
   ASSERT_TRUE(reports(Phase::open));
-  lanes::TypeRollout& rollout = *lanes_.types().front()->rollout;
+  engine::TypeRollout& rollout = *lanes_.types().front()->rollout;
   const auto first = rollout.current();
   tables_[1] = tables_[0];
   tables_[1].state_version = 2;
@@ -262,7 +262,7 @@ TEST_F(ShardReconcilerTest, TheOfferedAndTheReportedStateVersionRiseAndFall) {
   for (const auto& [next, version] : {std::pair{second, 2U}, std::pair{first, 0U}}) {
     rollout.set(next, rollout.known());
     reconciler_.on_shard_event(
-        {lanes::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, version});
+        {engine::ShardEvent::Kind::state_version, to_lanes(key_.type), key_.shard, {}, version});
     ASSERT_TRUE(reports(Phase::open));
     EXPECT_EQ(report_.offers.at(0).state_version, version);
     EXPECT_EQ(report_.shards.at(0).state_version, version);

@@ -95,9 +95,9 @@ TEST_F(OutputTopicsTest, AnOutputKeepsItsIndexAndItsTopic) {
 
 TEST_F(OutputTopicsTest, FormerOutputsHaveALimitThatARestartResets) {
   OutputTopics outputs;
-  outputs.topics.resize(lanes::output_indexes - 8, "topic-0");
+  outputs.topics.resize(engine::output_indexes - 8, "topic-0");
   while (outputs.names.size() < outputs.topics.size()) outputs.names.add("out");
-  while (outputs.topics.size() < lanes::output_indexes) {
+  while (outputs.topics.size() < engine::output_indexes) {
     config_.sinks = {{"out", "topic-" + std::to_string(outputs.topics.size())}};
     outputs = output_topics(config_, std::move(outputs)).value();
   }

@@ -15,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 using Pauses = std::vector<std::chrono::milliseconds>;
 
-constexpr lanes::Backoff test_backoff{500, 5'000};
+constexpr engine::Backoff test_backoff{500, 5'000};
 
 class RetryTest : public testing::Test {
  protected:

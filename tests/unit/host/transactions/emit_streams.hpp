@@ -10,11 +10,11 @@
 
 namespace shoal::transactions {
 
-inline lanes::EmitStreamId stream_id(std::uint32_t shard) { return {{{}, ShardId{shard}}, LaneIndex{0}, 1}; }
+inline engine::EmitStreamId stream_id(std::uint32_t shard) { return {{{}, ShardId{shard}}, LaneIndex{0}, 1}; }
 
 // One emit for each given log record.
-inline std::shared_ptr<const lanes::EmitBatch> batch_of(std::initializer_list<std::uint64_t> sequences) {
-  auto batch = std::make_shared<lanes::EmitBatch>();
+inline std::shared_ptr<const engine::EmitBatch> batch_of(std::initializer_list<std::uint64_t> sequences) {
+  auto batch = std::make_shared<engine::EmitBatch>();
   for (const std::uint64_t sequence : sequences) {
     batch->emits.add({0, 0, null_bytes, null_bytes, {}, -1});
     batch->sequences.emplace_back(sequence);

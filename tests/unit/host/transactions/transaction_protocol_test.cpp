@@ -12,7 +12,7 @@ namespace {
 
 using journal::Sequence;
 using testing::HasSubstr;
-using Kind = lanes::TransactionEvent::Kind;
+using Kind = engine::TransactionEvent::Kind;
 using Marks = std::map<std::uint32_t, std::uint64_t>;  // by shard
 
 constexpr std::int64_t interval_ns = 100'000'000;
@@ -31,7 +31,7 @@ class TransactionProtocolTest : public testing::Test {
     handle_events();
   }
   void handle_events() {
-    for (const lanes::TransactionEvent& event : protocol_.take_events(LaneIndex{0})) {
+    for (const engine::TransactionEvent& event : protocol_.take_events(LaneIndex{0})) {
       const std::uint32_t shard = event.stream.shard.shard.value;
       if (event.kind == Kind::log_producer && logs_) protocol_.producer_logged(event.stream, event.text);
       if (event.kind == Kind::prove_ownership) asked_for_proof_.push_back(shard);
@@ -68,7 +68,7 @@ class TransactionProtocolTest : public testing::Test {
   TransactionProtocol protocol_{{.prefix = "p-",
                                  .host = "a",
                                  .interval_ns = interval_ns,
-                                 .transaction_bytes = 8 * lanes::EmitBatch::emit_overhead_bytes,
+                                 .transaction_bytes = 8 * engine::EmitBatch::emit_overhead_bytes,
                                  .wake_lane = [](LaneIndex) {}}};
   std::int64_t now_ns_ = 0;
   bool logs_ = true;

@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using ShardTablePart = LanePartTest;
@@ -33,4 +33,4 @@ TEST_F(ShardTablePart, AShardThatIsRemovedStandsNowhere) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

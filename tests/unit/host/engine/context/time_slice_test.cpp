@@ -5,7 +5,7 @@
 #include "host/engine/inputs/ready_run.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class TimeSlicePart : public LanePartTest {
@@ -101,4 +101,4 @@ TEST_F(TimeSlicePart, SlowTimersYield) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "tests/unit/host/engine/lane_fakes.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class TurnLeasePart : public LanePartTest {
@@ -150,4 +150,4 @@ TEST_F(TurnLeasePart, BlockingEntitiesWaitAndCloseToo) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include "host/features/diagnostics/lane/bottlenecks.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class BlockersPart : public DeliveryPart {
@@ -236,4 +236,4 @@ TEST_F(BlockersPart, TellsWaitBehindAFullMailboxAndPauseTheirSenders) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

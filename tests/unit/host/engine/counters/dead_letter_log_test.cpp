@@ -6,7 +6,7 @@
 
 #include <thread>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 DeadLetterEntry entry(std::string id) {
@@ -87,4 +87,4 @@ TEST(DeadLetterLog, AReaderThatGoesOnMissesNoneWithoutLearningIt) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

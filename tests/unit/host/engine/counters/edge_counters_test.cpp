@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(DestinationCounts, AFullTableKeepsCountingItsDestinations) {
@@ -19,4 +19,4 @@ TEST(DestinationCounts, AFullTableKeepsCountingItsDestinations) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

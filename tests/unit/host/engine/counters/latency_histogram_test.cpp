@@ -6,7 +6,7 @@
 
 #include <numeric>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 LatencyHistogram::Totals totals_of(const LatencyHistogram& histogram) {
@@ -50,4 +50,4 @@ TEST(LatencyHistogram, ReadingAddsUpAndForgetsNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

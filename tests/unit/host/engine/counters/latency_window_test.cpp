@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 double quantile_us(const LatencyWindow& window, double quantile) {
@@ -44,4 +44,4 @@ TEST(LatencyWindowTest, TheWindowBeforeLastIsForgotten) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 std::uint64_t written_of(LogBound& bound, std::uint64_t lines) {
@@ -27,4 +27,4 @@ TEST(LogBoundTest, WhatIsBeyondIsToldAtTheTickAndOnce) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

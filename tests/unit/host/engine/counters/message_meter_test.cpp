@@ -5,7 +5,7 @@
 
 #include <random>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 struct MessageMeterTest : testing::Test {
@@ -62,4 +62,4 @@ TEST(MessageMeters, NamesBeyondTheLimitShareAMeter) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class SaveMeterTest : public testing::Test {
@@ -42,4 +42,4 @@ TEST_F(SaveMeterTest, WarnsOfAStateNearItsLimitUntilThatShrinks) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ShardWorkTest : public testing::Test {
@@ -88,4 +88,4 @@ TEST_F(ShardWorkTest, AProcessThatStallsInASampleDoesNotCountForHours) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

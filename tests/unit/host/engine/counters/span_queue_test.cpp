@@ -6,7 +6,7 @@
 #include <thread>
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(SpanQueue, EachSpanArrivesInOrderOrIsCounted) {
@@ -34,4 +34,4 @@ TEST(SpanQueue, EachSpanArrivesInOrderOrIsCounted) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

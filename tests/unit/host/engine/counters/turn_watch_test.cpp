@@ -7,7 +7,7 @@
 #include <string>
 #include <thread>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // An id of `size` bytes that says which it is, and differs from others in every byte.
@@ -97,4 +97,4 @@ TEST(TurnWatch, NoSnapshotMixesTwoTurns) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

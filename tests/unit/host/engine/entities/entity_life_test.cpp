@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(EntityLifePart, AStashedMessageGoesToTheNextIncarnation) {
@@ -38,4 +38,4 @@ TEST(EntityLifePart, ADurableEntityThatFailsIsReloaded) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

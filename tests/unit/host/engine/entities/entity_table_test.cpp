@@ -11,7 +11,7 @@
 
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 Entity& insert(EntityTable& table, const std::string& id) { return table.insert(id, hash_of(id)); }
@@ -163,4 +163,4 @@ TEST(EntityTableShrink, KeepsTheSurvivorsAndReusesTheLowestBlocks) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

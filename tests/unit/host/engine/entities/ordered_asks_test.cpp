@@ -12,7 +12,7 @@
 #include "host/kafka/group_assignment.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // The fake type learns these commands:
@@ -405,4 +405,4 @@ TEST_F(OrderedAskPart, AFullTellWindowHoldsTheFlowsPartition) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

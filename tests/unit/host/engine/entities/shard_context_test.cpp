@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(ShardContextPart, ATurnWaitsForALogOnlyWhileItsShardHasOne) {
@@ -18,4 +18,4 @@ TEST(ShardContextPart, ATurnWaitsForALogOnlyWhileItsShardHasOne) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(ShardEntitiesPart, ABlockAndAnAttachmentAreFreshWhenUsedAgain) {
@@ -25,4 +25,4 @@ TEST(ShardEntitiesPart, ABlockAndAnAttachmentAreFreshWhenUsedAgain) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -3,7 +3,7 @@
 #include <new>
 #include <variant>
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 constexpr shoal_message_type only_message{sizeof(shoal_message_type), 0, "note", SHOAL_CODEC_BYTES, 0};
@@ -161,4 +161,4 @@ journal::StatesRead answer_of(const std::string& id, const std::string& state) {
   return {{}, {{id, std::make_shared<const journal::ReadState>(journal::ReadState{id, 1, 1, state})}}};
 }
 
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

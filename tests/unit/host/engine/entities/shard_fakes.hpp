@@ -14,7 +14,7 @@
 
 #include "host/engine/entities/entity_life.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 
 using Texts = std::vector<std::string>;
 
@@ -111,4 +111,4 @@ TurnResult queue_tell(const WaitingTurns& waiting, const Turn& beside, Entity& e
 // The store's answer with one state of revision 1.
 journal::StatesRead answer_of(const std::string& id, const std::string& state);
 
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(ShardStopPart, EntitiesEndInSlicesWithLastTurnsOnlyInAnOpenShard) {
@@ -24,4 +24,4 @@ TEST(ShardStopPart, EntitiesEndInSlicesWithLastTurnsOnlyInAnOpenShard) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

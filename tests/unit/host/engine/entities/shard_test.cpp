@@ -11,7 +11,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t shard_count = 4;
@@ -242,4 +242,4 @@ TEST_F(ShardTest, DescribingWhatIsNotThereOrCannotDescribeItselfIsAnError) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

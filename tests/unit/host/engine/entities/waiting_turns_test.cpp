@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 struct WaitingTurnsPart : testing::Test, FakeContext {
@@ -34,4 +34,4 @@ TEST_F(WaitingTurnsPart, AMessageBeyondTheBoundIsRefusedUntilOthersGo) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

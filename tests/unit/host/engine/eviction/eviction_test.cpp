@@ -18,7 +18,7 @@
 
 #include "host/engine/eviction/frequency_sketch.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using Victim = std::optional<std::uint32_t>;
@@ -316,4 +316,4 @@ TEST_P(EvictionRandomTest, TinyLfuKeepsFrequentOnesThroughScans) {
 INSTANTIATE_TEST_SUITE_P(Seeds, EvictionRandomTest, testing::Range<std::uint64_t>(0, 6));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include <string>
 #include <unordered_map>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(FrequencySketchTest, OneWithoutCapacityCountsNothing) {
@@ -123,4 +123,4 @@ TEST_P(FrequencySketchRandomTest, AfterAgeingItSaysAtLeastTheHalf) {
 INSTANTIATE_TEST_SUITE_P(Seeds, FrequencySketchRandomTest, testing::Range<std::uint64_t>(0, 10));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include <random>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(IdleCensus, ClassesCoverAllTicksAndAreAQuarterWideAtMost) {
@@ -77,4 +77,4 @@ TEST(DivideShedding, NobodyGoesWhereNobodyIs) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

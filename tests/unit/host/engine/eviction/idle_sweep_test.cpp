@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t all_blocks = UINT32_MAX;
@@ -122,4 +122,4 @@ TEST_P(IdleSweepRandomTest, EqualsTheModel) {
 INSTANTIATE_TEST_SUITE_P(Seeds, IdleSweepRandomTest, testing::Range<std::uint64_t>(0, 12));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

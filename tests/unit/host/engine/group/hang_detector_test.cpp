@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -79,4 +79,4 @@ TEST_F(HangDetectorTest, ALongRecoveryIsNoHangUntilOneStateTakesTooLong) {
 TEST(ThreadState, ARunningThreadIsNotSleeping) { EXPECT_FALSE(is_thread_sleeping(::gettid())); }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class LaneChoiceTest : public testing::Test {
@@ -109,4 +109,4 @@ TEST_F(LaneChoiceTest, TheLanesOfTheLastStaysAreRetainedAlsoWhereDecisionsWrap) 
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

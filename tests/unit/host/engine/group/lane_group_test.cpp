@@ -11,7 +11,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class LaneGroupTest : public testing::Test {
@@ -145,4 +145,4 @@ TEST_F(LaneGroupTest, LanesHaveAsManyShardsAsCanBe) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

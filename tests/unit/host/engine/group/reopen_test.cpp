@@ -13,7 +13,7 @@
 #include "tests/unit/host/engine/three_hosts.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ReopenTest : public testing::Test {
@@ -151,4 +151,4 @@ TEST_F(ThreeHosts, MessagesThatWaitDuringAReopenFollowTheNewPlacement) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/inputs/blocking_run.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class BlockingRunPart : public LanePartTest {
@@ -33,4 +33,4 @@ TEST_F(BlockingRunPart, TurnsGoOutToThePoolUpToItsBound) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

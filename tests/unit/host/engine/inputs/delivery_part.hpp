@@ -11,7 +11,7 @@
 #include "host/engine/shards/closing_shards.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 
 class DeliveryPart : public LanePartTest {
  protected:
@@ -64,4 +64,4 @@ class DeliveryPart : public LanePartTest {
   ClosedShard closed_;
 };
 
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

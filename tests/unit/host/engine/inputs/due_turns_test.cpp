@@ -3,7 +3,7 @@
 #include "host/engine/inputs/due_turns.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class DueTurnsPart : public LanePartTest {
@@ -38,4 +38,4 @@ TEST_F(DueTurnsPart, AnIdleEntityHasItsLastTurn) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

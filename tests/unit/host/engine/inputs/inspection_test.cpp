@@ -2,7 +2,7 @@
 #include "host/engine/inputs/inspection.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class InspectionPart : public LanePartTest {
@@ -33,4 +33,4 @@ TEST_F(InspectionPart, AShardThatIsNotHereIsNamed) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/features/applications/lane/rollout_run.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class LaneBreakersPart : public DeliveryPart {
@@ -199,4 +199,4 @@ TEST_F(LaneBreakersPart, TheInputOfEntitiesThatAnOperatorHasParkedDoesNotOpenIt)
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

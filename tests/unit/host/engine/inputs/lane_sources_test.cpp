@@ -3,7 +3,7 @@
 #include "host/engine/inputs/lane_sources.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using LaneSourcesPart = LanePartTest;
@@ -45,4 +45,4 @@ TEST_F(LaneSourcesPart, TheLogDecidesWhereADurableShardReadsOn) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using MessageRunPart = LanePartTest;
@@ -75,4 +75,4 @@ TEST_F(MessageRunPart, ATurnAddressesATypeWhoseModuleIsNotHere) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/inputs/ready_run.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ReadyRunPart : public LanePartTest {
@@ -34,4 +34,4 @@ TEST_F(ReadyRunPart, AStashedRecordFinishesWithItsLaterTurn) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

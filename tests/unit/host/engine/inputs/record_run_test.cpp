@@ -3,7 +3,7 @@
 #include "host/engine/inputs/record_run.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using RecordRunPart = LanePartTest;
@@ -36,4 +36,4 @@ TEST_F(RecordRunPart, NothingIsTakenWhileTheProducerIsFullOrTheLaneDrains) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

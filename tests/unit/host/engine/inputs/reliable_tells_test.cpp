@@ -3,7 +3,7 @@
 #include "host/engine/inputs/reliable_tells.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using ReliableTellsPart = LanePartTest;
@@ -27,4 +27,4 @@ TEST_F(ReliableTellsPart, ALostTellComesAgainAndARepeatedOneDoesNotRun) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using Timestamps = std::vector<std::int64_t>;
@@ -240,4 +240,4 @@ TEST_F(DeliveryPart, AShardThatIsBlockedByTellsToItselfDoesNotDeadlock) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

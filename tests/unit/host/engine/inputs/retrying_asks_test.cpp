@@ -13,7 +13,7 @@
 
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // The fake type, and the non-durable type "service", learn these commands:
@@ -358,4 +358,4 @@ TEST_F(RetryingAskPart, PausedAsksLeaveTheAskWindow) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class SlowQueueTest : public testing::Test {
@@ -57,4 +57,4 @@ TEST_F(SlowQueueTest, ShardsTakeTurns) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

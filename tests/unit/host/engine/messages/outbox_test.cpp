@@ -7,7 +7,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 OutboxRecord record(std::string_view key, std::string_view value,
@@ -74,4 +74,4 @@ TEST(OutboxTest, HugeDeclaredSizesDoNotWrapAround) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

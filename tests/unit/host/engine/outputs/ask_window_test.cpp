@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <deque>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class AskWindowTest : public testing::Test {
@@ -91,4 +91,4 @@ TEST_F(AskWindowTest, ItDoesNotGrowWhileItIsNotUsed) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // What may begin: own turns, records, messages, turns that have returned.
@@ -43,4 +43,4 @@ TEST(CapacityTest, TellsThatWaitHoldRecordsOnly) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

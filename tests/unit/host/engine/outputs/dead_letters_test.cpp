@@ -9,7 +9,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::int64_t letter_time_ms = 1'234'567;
@@ -109,4 +109,4 @@ TEST(FramingError, NamesOnlyAFramedValue) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/outputs/durable_batches.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class DurableBatchesPart : public LanePartTest {
@@ -65,4 +65,4 @@ TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

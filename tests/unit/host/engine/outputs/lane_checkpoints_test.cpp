@@ -2,7 +2,7 @@
 #include "host/engine/outputs/lane_checkpoints.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using LaneCheckpointsPart = LanePartTest;
@@ -47,4 +47,4 @@ TEST_F(LaneCheckpointsPart, ACheckpointKeepsPaceWithTheTurnsBetweenTicks) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

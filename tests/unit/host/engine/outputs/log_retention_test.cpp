@@ -6,7 +6,7 @@
 
 #include <array>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(LogRetention, NobodyHasToWhereThereIsNobody) { EXPECT_FALSE(LogRetention(100).wants_checkpoint()); }
@@ -62,4 +62,4 @@ TEST(LogRetention, WhatIsRetainedAndWhatCheckpointsTakeAreBounded) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

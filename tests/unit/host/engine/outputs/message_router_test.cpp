@@ -19,7 +19,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t lanes_made = 4;
@@ -238,4 +238,4 @@ TEST_F(MessageRouterTest, AReplyIsNeverRefused) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

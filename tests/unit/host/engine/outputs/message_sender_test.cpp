@@ -3,7 +3,7 @@
 #include "host/engine/outputs/message_sender.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class MessageSenderPart : public LanePartTest {
@@ -34,4 +34,4 @@ TEST_F(MessageSenderPart, ARefusedReliableTellIsNoDeadLetter) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

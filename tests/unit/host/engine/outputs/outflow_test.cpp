@@ -3,7 +3,7 @@
 #include "host/engine/outputs/outflow.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class OutflowPart : public LanePartTest {
@@ -64,4 +64,4 @@ TEST_F(OutflowPart, ADurableBatchWaitsForTheProducerOnlyOnceItCommits) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

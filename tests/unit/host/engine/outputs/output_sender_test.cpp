@@ -3,7 +3,7 @@
 #include "host/engine/outputs/output_sender.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class OutputSenderPart : public LanePartTest {
@@ -57,4 +57,4 @@ TEST_F(OutputSenderPart, AnOutputBeyondTheSlotsOfATagTakesOneThatHasNothingInFli
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include "host/engine/remote/wire.hpp"
 #include "tests/unit/host/engine/three_hosts.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST_F(ThreeHosts, AnyHostAsksAnyEntityAndAForwardedAskIsAnsweredByItsToken) {
@@ -316,4 +316,4 @@ TEST_F(ThreeHosts, EntriesForWhatIsNotHereAreDroppedAndCounted) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using StoreBacklogPart = LanePartTest;
@@ -98,4 +98,4 @@ TEST_F(RecoveredBacklogPart, APartitionPausesOnlyWhenManyOfItsRecordsWaitForTheS
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "cluster/sharding/protocol/home.hpp"
 
-namespace shoal::lanes::handover_test {
+namespace shoal::engine::handover_test {
 namespace {
 
 // Partition n has ended at 100 + n.
@@ -69,4 +69,4 @@ TEST(HandoverTest, LongerEntriesAreReadAndBrokenOnesAreNot) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::handover_test
+}  // namespace shoal::engine::handover_test

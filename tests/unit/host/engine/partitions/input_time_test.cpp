@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(InputTimeLedger, ItFollowsAConsumerThatNeverCatchesUp) {
@@ -29,4 +29,4 @@ TEST(InputTimeLedger, ItSurvivesARewindAndARecreatedTopic) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class PartitionTimeTest : public testing::Test {
@@ -112,4 +112,4 @@ TEST_F(PartitionTimeTest, AlignmentLooksBackOneWindowOfRecords) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

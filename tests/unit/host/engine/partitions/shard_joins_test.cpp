@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ShardJoinsPart : public LanePartTest {
@@ -148,4 +148,4 @@ TEST_F(ShardJoinsPart, ADurableShardVerifiesBothTopicsAndResumesInOrder) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/partitions/source_reader.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class SourceReaderPart : public LanePartTest {
@@ -96,4 +96,4 @@ TEST_F(SourceReaderPart, APartitionLeavesWhenItsCommitIsAnswered) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 // Returns a letter for each chosen record: "a" for the first input, and so on.
@@ -48,4 +48,4 @@ TEST(TimestampMerge, ABacklogWithoutTimestampsLeavesCapacityForTheOthers) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 struct NarrowLink final : HostLink {
@@ -37,4 +37,4 @@ TEST(SectionPieces, AreJoinedOnlyIfNoneIsMissing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

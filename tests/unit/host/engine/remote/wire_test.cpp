@@ -8,7 +8,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class SectionTest : public testing::Test {
@@ -160,4 +160,4 @@ TEST(HostsTest, AMemberKeepsItsNumberWhileOthersComeAndGo) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include "host/engine/replicas/change_feed.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ReplicaFollowerTest : public testing::Test {
@@ -142,4 +142,4 @@ TEST_F(ReplicaFollowerTest, BadAnswersAreReportedAndRetried) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -8,7 +8,7 @@
 #include <random>
 #include <set>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using TableModel = std::map<std::string, std::string>;
@@ -74,4 +74,4 @@ TEST(ReplicaTable, TheLastUpdateWinsAndAnEmptyTableHasNoNodes) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -11,7 +11,7 @@
 #include "host/engine/shard_log/shard_journal.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 // Each line is a step, and each word a log record: KIND:SIZE:HASH.
@@ -106,4 +106,4 @@ TEST_F(CheckpointBytesTest, EveryTableIsWrittenAsPinned) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

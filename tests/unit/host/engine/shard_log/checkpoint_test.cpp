@@ -10,7 +10,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class CheckpointTest : public WithOpenLog {
@@ -108,4 +108,4 @@ TEST_F(CheckpointTest, RepeatsEntitiesRemindersAndPositions) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

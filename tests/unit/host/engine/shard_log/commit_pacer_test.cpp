@@ -10,7 +10,7 @@
 #include "host/engine/shard_log/shard_journal.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 using journal::CommitPriority;
@@ -121,4 +121,4 @@ TEST_F(CommitPacerTest, ALostLogIsNotSubmitted) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

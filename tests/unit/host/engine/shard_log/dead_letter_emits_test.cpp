@@ -7,7 +7,7 @@
 #include "host/engine/shard_log/event_recorder.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class DeadLetterEmitsTest : public WithOpenLog {
@@ -55,4 +55,4 @@ TEST_F(DeadLetterEmitsTest, ALetterThatFitsNoRecordLeavesNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

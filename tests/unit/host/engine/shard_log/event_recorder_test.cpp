@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class EventRecorderTest : public WithOpenLog {
@@ -44,4 +44,4 @@ TEST_F(EventRecorderTest, ATurnThatIsTooLargeLeavesNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

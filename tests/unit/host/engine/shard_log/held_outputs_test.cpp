@@ -13,7 +13,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class HeldOutputsTest : public testing::Test {
@@ -124,4 +124,4 @@ TEST_F(HeldOutputsTest, OnlyTheAskersOfALostShardAreTold) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -17,7 +17,7 @@
 #include "host/engine/turns/partition_plan.hpp"
 #include "journal/record_codec.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 
 // The log keeps its records encoded, since a body is only views.
 class FakeLog final : public journal::LaneLog {
@@ -158,4 +158,4 @@ class WithOpenLog : public WithFakeLane {
                     module_version_}};
 };
 
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

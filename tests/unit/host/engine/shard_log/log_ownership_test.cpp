@@ -7,7 +7,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class LogOwnershipTest : public testing::Test {
@@ -81,4 +81,4 @@ TEST_F(LogOwnershipTest, ALogThatWasOnlyClosedIsEmpty) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

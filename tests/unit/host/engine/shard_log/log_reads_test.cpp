@@ -9,7 +9,7 @@
 
 #include "journal/record_sums.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr journal::LogShard log_a{journal::TypeNumber(1), ShardId(0)};
@@ -96,4 +96,4 @@ TEST(LogReadsTest, SoManyAreReadAtATime) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

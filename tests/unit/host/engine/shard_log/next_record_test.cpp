@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class NextRecordTest : public WithOpenLog {
@@ -48,4 +48,4 @@ TEST_F(NextRecordTest, ADiscardedTurnLeavesNothing) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class OriginsTest : public testing::Test {
@@ -44,4 +44,4 @@ TEST_F(OriginsTest, ThereIsCapacityForAsManyAsThereAreNumbers) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class PendingEmitsTest : public testing::Test {
@@ -66,4 +66,4 @@ TEST_F(PendingEmitsTest, ARecoverySendsWhatIsNotDoneAndNamesASinkThatIsMissing) 
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -11,7 +11,7 @@
 #include "host/engine/shard_tables/partition_watermark.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class PositionsTest : public testing::Test {
@@ -117,4 +117,4 @@ TEST_F(PositionsTest, APartitionIsKnownWhenItsBeginCommits) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class RememberedLogTest : public WithOpenLog {
@@ -37,4 +37,4 @@ TEST_F(RememberedLogTest, ManyChangesAreDividedAndComeBack) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class ShardJournalTest : public WithFakeLane {
@@ -149,4 +149,4 @@ TEST_F(ShardJournalTest, RevokingForgetsWhatWasStaged) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

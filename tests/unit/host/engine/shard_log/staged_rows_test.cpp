@@ -6,7 +6,7 @@
 
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(StagedRowsTest, KeepsTheLastChangeThatNoErasureFollows) {
@@ -26,4 +26,4 @@ TEST(StagedRowsTest, KeepsTheLastChangeThatNoErasureFollows) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

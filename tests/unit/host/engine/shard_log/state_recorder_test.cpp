@@ -7,7 +7,7 @@
 
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
-namespace shoal::lanes::journal_parts_test {
+namespace shoal::engine::journal_parts_test {
 namespace {
 
 class StateRecorderTest : public WithOpenLog {
@@ -53,4 +53,4 @@ TEST_F(StateRecorderTest, AFailedTurnLeavesTheStateBeforeIt) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::journal_parts_test
+}  // namespace shoal::engine::journal_parts_test

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using TimesById = std::map<std::string, std::int64_t>;
@@ -91,4 +91,4 @@ TEST(LastChangesLedger, RemindersAreChangesButOutputsAndSnapshotsAreNot) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

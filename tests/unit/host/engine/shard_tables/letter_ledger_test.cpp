@@ -6,7 +6,7 @@
 #include <random>
 #include <set>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using journal::LetterEvent;
@@ -50,4 +50,4 @@ TEST(LetterLedger, AWalkAndTheConcurrentMarksRestoreIt) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

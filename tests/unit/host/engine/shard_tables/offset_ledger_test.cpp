@@ -10,7 +10,7 @@
 #include <random>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(OffsetLedgerTest, StartsAtItsStart) {
@@ -96,4 +96,4 @@ TEST_P(OffsetLedgerRandomTest, EqualsTheModel) {
 INSTANTIATE_TEST_SUITE_P(Seeds, OffsetLedgerRandomTest, testing::Range<std::uint64_t>(0, 20));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -12,7 +12,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::int64_t tick_ns = 100'000'000;
@@ -218,4 +218,4 @@ TEST_F(CutLetters, WhereNothingHelpsSomebodyHasToKnow) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "host/engine/entities/entity_table.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t all_bytes = 1'000'000;
@@ -293,4 +293,4 @@ TEST(RememberedTest, IsWhatAPlainListSays) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

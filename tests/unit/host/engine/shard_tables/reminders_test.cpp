@@ -16,7 +16,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::int64_t cancelled_ms = journal::reminder_cancelled;
@@ -290,4 +290,4 @@ TEST_F(ReminderBoundsTest, ATurnSetsSoMuchAtMost) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 RequestEntry retained_reply(std::int64_t retention_ms, const std::string& body = "") {
@@ -109,4 +109,4 @@ TEST(RequestWindowTest, AWalkVisitsWhatTheLogHadAtItsBegin) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

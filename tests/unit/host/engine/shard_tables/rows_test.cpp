@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using RowModel = std::map<std::string, std::string>;
@@ -158,4 +158,4 @@ TEST(RowsTest, ShardsShareABudgetAndGiveAllOfItBack) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

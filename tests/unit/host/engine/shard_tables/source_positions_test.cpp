@@ -9,7 +9,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t topic_number = 7;
@@ -94,4 +94,4 @@ TEST(SourcePositionsTest, TheCrcIsOfKeyAndValue) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class TellArrivalsTest : public testing::Test {
@@ -124,4 +124,4 @@ TEST_F(TellArrivalsTest, SendersAreApart) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

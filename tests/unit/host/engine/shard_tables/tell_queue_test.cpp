@@ -9,7 +9,7 @@
 #include <deque>
 #include <string>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(TellQueueTest, KeepsAllPartsAndTellsNullFromEmpty) {
@@ -60,4 +60,4 @@ TEST(TellQueueTest, GivesBackManyInOrderWhileOthersGo) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

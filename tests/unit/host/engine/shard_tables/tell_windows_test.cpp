@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::int64_t a_second_ns = 1'000'000'000;
@@ -234,4 +234,4 @@ TEST_F(TellWindowsTest, AnotherLogIsAnotherSource) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 
 #include "host/engine/shard_tables/source_positions.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::uint32_t source_number = 7;
@@ -66,4 +66,4 @@ TEST(UnloggedRecordsTest, ASecondTurnOfARecordIsNoOtherRecord) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -6,7 +6,7 @@
 
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ClosingShardsPart : public LanePartTest {
@@ -128,4 +128,4 @@ TEST_F(LastTransactionPart, AStalledOneIsLeftToTheNextHome) {
 TEST_F(LastTransactionPart, TheWaitEndsBeforeTheHandoverIsOverdue) { EXPECT_TRUE(closes_after_ms(2'500)); }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -3,7 +3,7 @@
 #include "host/engine/shards/durable_shards.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class DurableShardsPart : public LanePartTest {
@@ -156,4 +156,4 @@ TEST_F(DurableShardsPart, ALogThatCannotBeReadIsGivenBackWhenItsShardCloses) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

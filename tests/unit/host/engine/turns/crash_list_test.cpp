@@ -8,7 +8,7 @@
 
 #include "cluster/version.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 Crash crash_at_minute(std::uint64_t minute, const std::string& file = "f") {
@@ -76,4 +76,4 @@ TEST(CrashList, KeepsWhatPrecedesATruncatedCrash) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

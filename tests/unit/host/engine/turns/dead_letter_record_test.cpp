@@ -10,7 +10,7 @@
 #include "shoal/base/bytes.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using testing::ElementsAre;
@@ -123,4 +123,4 @@ TEST_F(DeadLetterRecordTest, OfOneThatAPatternHasFoundThereIsNone) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 
 #include "journal/record.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class DurableTurnTest : public testing::Test {
@@ -73,4 +73,4 @@ TEST_F(DurableTurnTest, AnUnchangedRowIsNotAChange) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -9,7 +9,7 @@
 
 #include "host/engine/turns/turn_capture.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 struct Watches : testing::Test {
@@ -97,4 +97,4 @@ TEST_F(Watches, DropTheOldestTurnsForASlowClient) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

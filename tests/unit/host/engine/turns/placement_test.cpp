@@ -10,7 +10,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 std::uint32_t digit(shoal_bytes id, std::size_t place) {
@@ -87,4 +87,4 @@ TEST(Placement, EachWorkerHasExactlyOneId) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

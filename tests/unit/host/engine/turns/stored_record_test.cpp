@@ -9,7 +9,7 @@
 
 #include "shoal/base/bytes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 std::string stored_sample() {
@@ -75,4 +75,4 @@ TEST(StoredRecord, TruncatedBytesLackTheRecordOrItsLastHeader) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

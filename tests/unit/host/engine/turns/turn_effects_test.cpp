@@ -7,7 +7,7 @@
 
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using TurnEffectsPart = LanePartTest;
@@ -46,4 +46,4 @@ TEST_F(TurnEffectsPart, AStructNeedsOnlyItsMinimumSize) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -46,7 +46,7 @@ TEST(ExportFormat, AManifestReadsBack) {
   ASSERT_TRUE(read);
   EXPECT_EQ(encode(read.value()), encode(sample_manifest()));
   EXPECT_EQ(read.value().types.at(0).writer.shard_function, "workers");
-  EXPECT_EQ(read.value().bookmarks.at(0).anchor, (lanes::RecordMark{Offset{8}, 17, 4}));
+  EXPECT_EQ(read.value().bookmarks.at(0).anchor, (engine::RecordMark{Offset{8}, 17, 4}));
   EXPECT_EQ(read.value().bookmarks.at(1).shard, std::nullopt);
   EXPECT_THAT(read.value().revision.value().modules.at(0), testing::FieldsAre("bank", "1.2.0", "3fa4", true));
 }

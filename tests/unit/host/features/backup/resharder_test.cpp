@@ -41,7 +41,7 @@ struct Facts {
 // An export in a temporary directory.
 class TestExport {
  public:
-  using Placements = std::map<std::string, std::shared_ptr<const lanes::Placement>>;
+  using Placements = std::map<std::string, std::shared_ptr<const engine::Placement>>;
 
   explicit TestExport(Placements own) : placements(std::move(own)) {
     for (const auto& [type, placement] : placements)
@@ -132,7 +132,7 @@ class Generator {
     const std::int64_t began_ms = 100 + to.shard.value;
     auto& [next, low] = windows_[{from, type, to.shard}];
     std::string bytes;
-    lanes::FieldAppender fields(bytes);
+    engine::FieldAppender fields(bytes);
     journal::put_tell(fields, tell);
     const journal::TellBlock block{type, to.shard, began_ms, static_cast<std::uint64_t>(next), 1, bytes};
     journal::Effects sent;
@@ -148,7 +148,7 @@ class Generator {
     if (below(2) == 0)
       add_position(
           from,
-          {lanes::number_of_sink(type), static_cast<std::int32_t>(to.shard.value), number, low, began_ms},
+          {engine::number_of_sink(type), static_cast<std::int32_t>(to.shard.value), number, low, began_ms},
           true);
     return true;
   }
@@ -173,19 +173,19 @@ class Generator {
     const std::string identity = fmt::format("the identity of {}/{}", type, from.shard.value);
     const std::string body = text();
     const auto number = static_cast<std::uint64_t>(step_);
-    const lanes::AskId ask_id{lanes::ask_session(identity, receiver.type, receiver.shard), number,
-                              slots_[{from, receiver}]++};
+    const engine::AskId ask_id{engine::ask_session(identity, receiver.type, receiver.shard), number,
+                               slots_[{from, receiver}]++};
     std::string content;
-    lanes::FieldAppender fields(content);
+    engine::FieldAppender fields(content);
     journal::put_text(fields, id);
     for (const std::uint32_t field : {0U, 0U, 0U, ask_id.slot}) fields.put(field);
-    lanes::put_stored_ask(fields,
-                          {.type = receiver.type, .shard = receiver.shard, .id = to, .body = to_bytes(body)});
+    engine::put_stored_ask(
+        fields, {.type = receiver.type, .shard = receiver.shard, .id = to, .body = to_bytes(body)});
     const std::array asks{journal::OpenAsk{0, 0, identity}, journal::OpenAsk{number, 50, content}};
     export_.append(from, journal::CheckpointPart{{}, {}, {}, {}, asks});
     const bool is_answered = below(2) == 0;
     facts_.asks[type + "/" + id] += fmt::format("{} {};", body, is_answered ? body : "");
-    const lanes::RequestKey key = lanes::ask_key(ask_id, 0);
+    const engine::RequestKey key = engine::ask_key(ask_id, 0);
     const journal::AskAnswer answer{
         {reinterpret_cast<const char*>(&key), sizeof key}, number, 1'000, 2, 0, 0, body};
     if (is_answered) export_.append(receiver, journal::CheckpointPart{{}, {}, {}, {&answer, 1}});
@@ -202,7 +202,7 @@ class Generator {
     const LogShard reader = export_.reader(partition);
     add_position(reader, {topic, partition, record.offset, 0, step_});
     std::string body;
-    lanes::encode_forwarded_record(body, record, {topic, ""});
+    engine::encode_forwarded_record(body, record, {topic, ""});
     const LogShard home = export_.home("a", id);
     if (home == reader || send(reader, "", home, {id, "m", body, "source"}))
       facts_.finished[partition].insert(record.offset);
@@ -284,7 +284,7 @@ class Recovery {
     for (const journal::Reminder& row : rows) note(row.entity, fmt::format("row {}", row.payload));
   }
 
-  void deliver(LogShard from, const lanes::TellWindows::Window& window) {
+  void deliver(LogShard from, const engine::TellWindows::Window& window) {
     const std::string& type = TestExport::name_of(from.type);
     const LogShard to{journal::type_number(window.forwards() ? type : window.type), window.shard};
     for (std::size_t index = 0; index < window.queue.size(); ++index) {
@@ -299,18 +299,18 @@ class Recovery {
     }
   }
 
-  void retry_asks(LogShard from, const lanes::OpenAsks& asks) {
+  void retry_asks(LogShard from, const engine::OpenAsks& asks) {
     const std::string& type = TestExport::name_of(from.type);
     std::string_view identity;
-    std::set<lanes::RequestKey> slots;
+    std::set<engine::RequestKey> slots;
     for (const journal::OpenAsk& open : asks.all()) {
       if (open.number == 0) identity = open.content;
       if (open.number == 0) continue;
-      const lanes::OpenAsks::Recovered ask = lanes::read_open_ask(open.content);
-      const lanes::EnvelopeParts message = ask.message.value();
+      const engine::OpenAsks::Recovered ask = engine::read_open_ask(open.content);
+      const engine::EnvelopeParts message = ask.message.value();
       const LogShard to{message.type, message.shard};
-      const lanes::RequestKey key =
-          lanes::ask_key({lanes::ask_session(identity, to.type, to.shard), 0, ask.id.slot}, 0);
+      const engine::RequestKey key =
+          engine::ask_key({engine::ask_session(identity, to.type, to.shard), 0, ask.id.slot}, 0);
       if (!slots.insert(key).second || export_.home(type, ask.asker_id) != from ||
           export_.home(TestExport::name_of(to.type), message.id) != to)
         continue;
@@ -326,8 +326,8 @@ class Recovery {
   Facts facts_;
 };
 
-std::shared_ptr<const lanes::Placement> placement_of(std::size_t count, const char* function) {
-  return lanes::Placement::of(static_cast<std::uint32_t>(count), function).value();
+std::shared_ptr<const engine::Placement> placement_of(std::size_t count, const char* function) {
+  return engine::Placement::of(static_cast<std::uint32_t>(count), function).value();
 }
 
 // Spoils the first part of a resharded log to which the bug applies.
@@ -437,7 +437,7 @@ TEST(Resharder, RefusesWhatItCannotMove) {
               HasSubstr("has exactly-once output"));
   EXPECT_THAT(refusal_of(journal::Watermarks{.epoch = 1}), HasSubstr("type a is being reset"));
   std::string bytes;
-  lanes::FieldAppender fields(bytes);
+  engine::FieldAppender fields(bytes);
   journal::put_tell(fields, {"seven", "m", "", "gone"});
   for (const auto& [type, why] :
        {std::pair{"a", "rejects the id 'seven'"}, {"", "its former source 'gone'"}}) {

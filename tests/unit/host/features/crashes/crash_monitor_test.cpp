@@ -18,26 +18,26 @@ TEST(CrashMonitorTest, SavesAChangeBeforeItTakesEffect) {
     std::filesystem::copy_file(options.file, copy, std::filesystem::copy_options::overwrite_existing);
     return *CrashMonitor({copy, "host", nullptr, {}}).board().list();
   };
-  const lanes::TypeNumber type{7};
+  const engine::TypeNumber type{7};
   CrashMonitor monitor(options);
-  for (std::uint64_t process = 1; process <= lanes::crashes_to_suspend; ++process)
+  for (std::uint64_t process = 1; process <= engine::crashes_to_suspend; ++process)
     monitor.board().merge({.process = process, .file = "hash", .type = type, .entity = "a"});
   ASSERT_TRUE(after_restart().suspends(type, "hash", ""));
 
-  monitor.board().change([type](lanes::CrashList& crashes) { crashes.resume(type); });
+  monitor.board().change([type](engine::CrashList& crashes) { crashes.resume(type); });
   EXPECT_FALSE(after_restart().suspends(type, "hash", ""));
 }
 
 TEST(CrashMonitorTest, ACrashIsAWarningForAnHour) {
-  const auto type = std::make_shared<lanes::OpenType>();
+  const auto type = std::make_shared<engine::OpenType>();
   type->name = "tally";
-  type->number = lanes::TypeNumber{7};
-  lanes::TypeDirectory types;
+  type->number = engine::TypeNumber{7};
+  engine::TypeDirectory types;
   types.add(type);
-  lanes::CrashList crashes;
+  engine::CrashList crashes;
   crashes.merge({.process = 1, .unix_ms = 1'000, .member = "a", .type = type->number, .entity = "x"});
   crashes.merge({.process = 2, .unix_ms = 2'000, .member = "b", .type = type->number, .entity = "y z"});
-  crashes.merge({.process = 3, .unix_ms = 3'000, .member = "c", .type = lanes::TypeNumber{8}});
+  crashes.merge({.process = 3, .unix_ms = 3'000, .member = "c", .type = engine::TypeNumber{8}});
 
   std::vector<management::HealthIssue> issues;
   for (const std::int64_t unix_ms : {3'600'999, 3'601'000, 3'602'000})

@@ -9,7 +9,7 @@ namespace {
 
 class DeadLetterWindowTest : public testing::Test {
  protected:
-  using Reason = lanes::DeadLetterReason;
+  using Reason = engine::DeadLetterReason;
 
   void reject(Reason reason, std::uint64_t count) {
     totals_.dead_letters[static_cast<std::size_t>(reason)] += count;

@@ -14,7 +14,7 @@
 namespace shoal::control {
 namespace {
 
-using lanes::Bottleneck;
+using engine::Bottleneck;
 using Symptom = std::function<void(LagEvidence&)>;
 
 LagEvidence evidence_with(const std::vector<Symptom>& symptoms) {

@@ -113,15 +113,15 @@ TEST_F(PartitionLagTest, TheWarningDoesNotFlapAroundTheThreshold) {
 }
 
 TEST_F(PartitionLagTest, TheEvidenceCoversOnlyTheRecentBacklog) {
-  sample_.bottleneck = lanes::Bottleneck::broker;
+  sample_.bottleneck = engine::Bottleneck::broker;
   run(20, 100, 100);
-  sample_.bottleneck = lanes::Bottleneck::sink;
+  sample_.bottleneck = engine::Bottleneck::sink;
   run(2, 100, 40);
   const LagEvidence evidence = lag_.evidence();
   EXPECT_DOUBLE_EQ(evidence.arrivals_per_second, 100);
   EXPECT_DOUBLE_EQ(evidence.finished_per_second, 40);
-  EXPECT_EQ(evidence.bottlenecks.at(static_cast<std::size_t>(lanes::Bottleneck::broker)), 0U);
-  EXPECT_EQ(evidence.bottlenecks.at(static_cast<std::size_t>(lanes::Bottleneck::sink)), 4U);
+  EXPECT_EQ(evidence.bottlenecks.at(static_cast<std::size_t>(engine::Bottleneck::broker)), 0U);
+  EXPECT_EQ(evidence.bottlenecks.at(static_cast<std::size_t>(engine::Bottleneck::sink)), 4U);
 }
 
 TEST_F(PartitionLagTest, ABurstIsNoRateOfArrivals) {

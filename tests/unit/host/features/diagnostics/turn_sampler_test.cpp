@@ -8,17 +8,17 @@ namespace shoal::control {
 namespace {
 
 TEST(TurnSampler, SharesCoverOnlyTheWindow) {
-  lanes::TurnWatch watch;
+  engine::TurnWatch watch;
   TurnSampler sampler({&watch}, 100);
   for (std::int64_t now_ms = 0; now_ms < 200; ++now_ms) {
     if (now_ms % 4 == 3) {
       sampler.sample(now_ms);
       continue;
     }
-    const lanes::WatchedTurn turn(watch, lanes::TypeNumber{1},
-                                  now_ms < 100      ? "old"
-                                  : now_ms % 4 == 0 ? "cold"
-                                                    : "hot");
+    const engine::WatchedTurn turn(watch, engine::TypeNumber{1},
+                                   now_ms < 100      ? "old"
+                                   : now_ms % 4 == 0 ? "cold"
+                                                     : "hot");
     sampler.sample(now_ms);
   }
   const TurnSampler::Profile profile = sampler.profile();
@@ -30,12 +30,12 @@ TEST(TurnSampler, SharesCoverOnlyTheWindow) {
 }
 
 TEST(TurnSampler, KnowsSinceWhenEachTurnRuns) {
-  lanes::TurnWatch busy;
-  lanes::TurnWatch hung;
+  engine::TurnWatch busy;
+  engine::TurnWatch hung;
   TurnSampler sampler({&busy, &hung}, 100);
-  const lanes::WatchedTurn long_turn(hung, lanes::TypeNumber{1}, "hung");
+  const engine::WatchedTurn long_turn(hung, engine::TypeNumber{1}, "hung");
   for (std::int64_t now_ms = 10; now_ms <= 500; now_ms += 10) {
-    const lanes::WatchedTurn short_turn(busy, lanes::TypeNumber{1}, "busy");
+    const engine::WatchedTurn short_turn(busy, engine::TypeNumber{1}, "busy");
     sampler.sample(now_ms);
   }
   const TurnSampler::Profile profile = sampler.profile();

@@ -14,7 +14,7 @@ TEST(WatermarkCause, ABackfillIsStuckOnlyWithoutProgress) {
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::normal);
   partition.quiet_ms = 500;
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::stuck);
-  partition.blocker = lanes::Blocker::aligned;
+  partition.blocker = engine::Blocker::aligned;
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::normal);
 }
 
@@ -39,7 +39,7 @@ TEST(WatermarkCause, TimestampsBelowTheWatermarkAreReported) {
 
 TEST(WatermarkCause, AlarmsAndTellsAreStuckOnlyWithoutProgress) {
   HoldWatch watch;
-  const auto state_at = [&watch](std::int64_t now_ms, const lanes::OutputHold& hold) {
+  const auto state_at = [&watch](std::int64_t now_ms, const engine::OutputHold& hold) {
     watch.observe(1, now_ms);
     watch.observe_holds({hold});
     return watch.confirm(WatermarkHold::State::stuck, 60);

@@ -12,7 +12,7 @@ class InputHorizonTest : public testing::Test {
   template <class Change>
   std::int64_t run(Change change) {
     for (int round = 0; round < 10; ++round, now_ms_ += 1'000) {
-      lanes::InputReport report{{{"first", {1, {0}, now_ms_}}, {"second", {2, {0, 1}, now_ms_}}}};
+      engine::InputReport report{{{"first", {1, {0}, now_ms_}}, {"second", {2, {0, 1}, now_ms_}}}};
       change(report);
       horizon_.add(decode_input_report(encode_input_report(report)), {"first", "second"},
                    {now_ms_, now_ms_ + 1});

@@ -26,14 +26,14 @@ class MemoryShedderTest : public testing::Test {
     options.interval = interval;
     options.lane_count = 2;
     options.used_bytes = [this] { return process_bytes_; };
-    options.count = [this](std::uint32_t lane, std::uint32_t, lanes::Shedding::OnCensus done) {
+    options.count = [this](std::uint32_t lane, std::uint32_t, engine::Shedding::OnCensus done) {
       ++counts_;
-      lanes::ShedCandidates candidates;
+      engine::ShedCandidates candidates;
       for (const std::uint32_t ticks : idle_[lane]) candidates.idle.add(ticks);
       candidates.reusable_bytes = reusable_bytes_;
       if (!is_stuck_) done(candidates);
     };
-    options.shed = [this](std::uint32_t lane, const lanes::ShedCommand& order, lanes::Shedding::Shed done) {
+    options.shed = [this](std::uint32_t lane, const engine::ShedCommand& order, engine::Shedding::Shed done) {
       std::uint64_t some = order.some_max;
       const auto goes = [&](std::uint32_t ticks) {
         if (ticks >= order.all_from_ticks) return true;
@@ -43,9 +43,9 @@ class MemoryShedderTest : public testing::Test {
       };
       const std::uint64_t gone = std::erase_if(idle_[lane], goes);
       leaving_.emplace_back(now_ + leaves_after_, gone * bytes_each_);
-      done({{lanes::TypeNumber{lane}, gone}});
+      done({{engine::TypeNumber{lane}, gone}});
     };
-    options.name_of = [](lanes::TypeNumber type) { return "type-" + std::to_string(type.value); };
+    options.name_of = [](engine::TypeNumber type) { return "type-" + std::to_string(type.value); };
     options.warn = [this](const std::string& text) { warnings_.push_back(text); };
     options.inform = [this](const std::string& text) { lines_.push_back(text); };
     shedder_.emplace(std::move(options));
@@ -93,8 +93,8 @@ TEST_F(MemoryShedderTest, TheLongestIdleGoUntilTheTargetIsReached) {
   EXPECT_EQ(status.used_bytes, process_bytes_);
   EXPECT_FALSE(status.is_shedding);
   EXPECT_EQ(status.shed_total, 500U - idle_[1].size());
-  EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{1}), status.shed_total);
-  EXPECT_EQ(shedder_->shed_total(lanes::TypeNumber{0}), 0U);
+  EXPECT_EQ(shedder_->shed_total(engine::TypeNumber{1}), status.shed_total);
+  EXPECT_EQ(shedder_->shed_total(engine::TypeNumber{0}), 0U);
   EXPECT_THAT(
       warnings_,
       ElementsAre(

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 struct EntityCheckpointPart : testing::Test, FakeLife {
@@ -113,4 +113,4 @@ TEST_F(EntityCheckpointPart, AWalkThatMissesAStateDiscardsTheStore) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

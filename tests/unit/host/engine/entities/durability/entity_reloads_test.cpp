@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(EntityReloadsPart, TheNextReadingWaitsUntilTheStoreHasWhatTheLastHeldBack) {
@@ -29,4 +29,4 @@ TEST(EntityReloadsPart, TheNextReadingWaitsUntilTheStoreHasWhatTheLastHeldBack) 
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

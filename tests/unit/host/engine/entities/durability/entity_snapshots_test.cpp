@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(EntitySnapshotsPart, ARetainedStateIsLoadedUnlessItsVersionIsNewer) {
@@ -29,4 +29,4 @@ TEST(EntitySnapshotsPart, AStateTooLargeForARecordKeepsTheWholeLog) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

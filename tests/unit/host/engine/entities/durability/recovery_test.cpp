@@ -7,7 +7,7 @@
 #include "journal/record_codec.hpp"
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 struct RecoveryPart : testing::Test, FakeLife {
@@ -104,4 +104,4 @@ TEST_F(RecoveryPart, AnEntityThatAClosingShardHasEndedIsNotReloaded) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class CircuitBreakerTest : public testing::Test {
@@ -102,4 +102,4 @@ TEST_F(CircuitBreakerTest, KeepRejectingLastsUntilASuccessOrAPlainResume) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

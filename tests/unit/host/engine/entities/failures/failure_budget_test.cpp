@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr FailurePolicy restart_policy{.on_failure = OnFailure::restart,
@@ -241,4 +241,4 @@ TEST_P(FailureBudgetRandomTest, EqualsTheModel) {
 INSTANTIATE_TEST_SUITE_P(Seeds, FailureBudgetRandomTest, testing::Range<std::uint64_t>(0, 12));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -15,7 +15,7 @@
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 #include "tests/waiting.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 enum class RetryingKind : std::uint8_t { plain, blocking, durable };
@@ -391,4 +391,4 @@ TEST_P(DurableRetriesPart, ParkingAnUnreadableEntityRejectsItsInputAndKeepsItsSt
 INSTANTIATE_TEST_SUITE_P(Each, DurableRetriesPart, testing::Values(RetryingKind::durable));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/modules/logged_error.hpp"
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(UnrecoveredEntitiesPart, AnUnreadableEntityAloneDoesNotStopCheckpoints) {
@@ -31,4 +31,4 @@ TEST(UnrecoveredEntitiesPart, TheReasonHasTheErrorThatTheModuleLogged) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

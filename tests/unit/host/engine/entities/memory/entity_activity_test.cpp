@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(EntityActivityPart, ANewLimitCountsOnlyRunningEntitiesAndListsTheShardOnce) {
@@ -23,4 +23,4 @@ TEST(EntityActivityPart, ANewLimitCountsOnlyRunningEntitiesAndListsTheShardOnce)
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 struct InactiveStatesPart : testing::Test, FakeContext {
@@ -54,4 +54,4 @@ TEST_F(InactiveStatesPart, StatesAreDroppedInSlices) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -5,7 +5,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(PassivationPart, AnIdleEntityLeavesUnlessAMessageWaits) {
@@ -33,4 +33,4 @@ TEST(PassivationPart, AnEntityIsEvictedWithoutALastTurnWhileTheLogIsRead) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -9,7 +9,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "tests/unit/host/engine/script_lanes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 using namespace std::chrono_literals;
@@ -120,4 +120,4 @@ TEST_F(StopMessageShedTest, ItGetsItsStopMessageAndWhatComesMeanwhileTheNextOne)
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

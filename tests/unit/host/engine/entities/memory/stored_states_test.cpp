@@ -12,7 +12,7 @@
 #include "host/engine/messages/entity_ref.hpp"
 #include "tests/sampling.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 constexpr std::size_t many_bytes = 1'000'000;
@@ -248,4 +248,4 @@ TEST(IdSetTest, RemovalKeepsTheOtherIdsAndFreesMemory) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 struct EntityTimersPart : testing::Test, FakeContext {
@@ -39,4 +39,4 @@ TEST_F(EntityTimersPart, AMessageMovesTheReceiveTimeoutOn) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 TEST(OwnTurnsPart, AStoppingEntityGetsItsMessageOnceAndEndsAtItsTimeout) {
@@ -34,4 +34,4 @@ TEST(OwnTurnsPart, ATimerWaitsUntilTheLogHasBeenRead) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <vector>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TimerPayload payload(std::uint64_t number) {
@@ -123,4 +123,4 @@ TEST_P(TimerQueueRandomTest, EqualsTheModel) {
 INSTANTIATE_TEST_SUITE_P(Seeds, TimerQueueRandomTest, testing::Range<std::uint64_t>(0, 10));
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

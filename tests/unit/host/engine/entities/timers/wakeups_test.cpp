@@ -4,7 +4,7 @@
 
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
-namespace shoal::lanes::shard_fakes {
+namespace shoal::engine::shard_fakes {
 namespace {
 
 Wakeups wakeups_of(FakeLife& fake) {
@@ -86,4 +86,4 @@ TEST(WakeupsPart, OnlyRememberedEntitiesAreActiveAfterARecovery) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::shard_fakes
+}  // namespace shoal::engine::shard_fakes

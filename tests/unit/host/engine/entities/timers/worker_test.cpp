@@ -6,7 +6,7 @@
 #include "host/engine/inputs/ready_run.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class WorkerPart : public LanePartTest {
@@ -138,4 +138,4 @@ TEST_F(WorkerPart, TheRecordsOfAPartitionGoToItsWorkerWhateverTheirKey) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

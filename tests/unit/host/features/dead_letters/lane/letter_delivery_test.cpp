@@ -4,7 +4,7 @@
 #include "tests/unit/host/engine/script_lanes.hpp"
 #include "tests/unit/host/engine/three_hosts.hpp"
 
-namespace shoal::lanes::letter_delivery_test {
+namespace shoal::engine::letter_delivery_test {
 namespace {
 
 using testing::AnyOf;
@@ -98,4 +98,4 @@ TEST_F(LettersOnLanes, WithoutATopicAFailedLetterIsNotSettled) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes::letter_delivery_test
+}  // namespace shoal::engine::letter_delivery_test

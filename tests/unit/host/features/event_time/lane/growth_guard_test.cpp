@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 TEST(GrowthGuard, ACountConfirmsOnlyEarlierWatermarks) {
@@ -26,4 +26,4 @@ TEST(GrowthGuard, ACountConfirmsOnlyEarlierWatermarks) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -7,7 +7,7 @@
 #include "host/features/lane_parts.hpp"
 #include "tests/unit/host/engine/durable_host.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class WatermarkRunTest : public testing::Test {
@@ -242,4 +242,4 @@ TEST_F(WatermarkRunTest, ATypeThatJoinsAfterAResetAdoptsTheEpochAndKeepsItsWater
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

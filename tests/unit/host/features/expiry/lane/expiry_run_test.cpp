@@ -4,7 +4,7 @@
 #include "host/engine/inputs/due_turns.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class ExpiryPart : public LanePartTest {
@@ -184,4 +184,4 @@ TEST_F(ExpiryPart, NorDoesAClockThatWasBehindForAWhile) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -10,7 +10,7 @@
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
 #include "tests/unit/host/engine/memory_states.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class EntityScanPart : public DeliveryPart {
@@ -124,4 +124,4 @@ TEST_F(EntityScanPart, ALaneLimitsItsScansAndFailsThemAtShutdown) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine

@@ -5,7 +5,7 @@
 #include "host/engine/shards/closing_shards.hpp"
 #include "tests/unit/host/engine/lane_fakes.hpp"
 
-namespace shoal::lanes {
+namespace shoal::engine {
 namespace {
 
 class SourceCommandsPart : public LanePartTest {
@@ -137,4 +137,4 @@ TEST_F(SourceCommandsPart, AResetNeedsADrainedShard) {
 }
 
 }  // namespace
-}  // namespace shoal::lanes
+}  // namespace shoal::engine
