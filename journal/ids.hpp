@@ -38,8 +38,8 @@ using Epoch = StrongId<struct EpochTag, std::uint64_t>;
 // record that holds it, and its index in that log record.
 using Sequence = StrongId<struct SequenceTag, std::uint64_t>;
 
-// Identifies a volume: the segment files that one lane (worker thread) writes while it has a file log open.
-// The number is unique within a journal directory.
+// Identifies a volume: the segment files that one lane writes while it has a file log open. The number is
+// unique within a journal directory.
 using Volume = StrongId<struct VolumeTag, std::uint64_t>;
 
 // Identifies the process that makes a claim. The id is drawn at random at startup, so a restarted process is

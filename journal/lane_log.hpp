@@ -1,8 +1,8 @@
 #pragma once
-// LaneLog is the asynchronous interface through which a lane (worker thread) uses the logs of its shards. The
-// file log and the Kafka log implement it. No call blocks; `poll` delivers the results. A process becomes the
-// owner of a shard's log by writing a claim, which starts a new epoch and fences earlier owners. In this
-// file, "record" means a record of such a log.
+// LaneLog is the asynchronous interface through which a lane uses the logs of its shards. The file log and
+// the Kafka log implement it. No call blocks; `poll` delivers the results. A process becomes the owner of a
+// shard's log by writing a claim, which starts a new epoch and fences earlier owners. In this file, "record"
+// means a record of such a log.
 //
 //   claim ─► Claimed ─► read ─► ReadChunk… ─► ReadEnd ─► append… submit ─► Committed… ─► close ─► Closed
 //        └─► ClaimRefused   └─► Failed                                 └─► Failed (the epoch is over)

@@ -1,7 +1,6 @@
 #pragma once
-// LaneStore is the asynchronous interface through which a lane (worker thread) uses the state store, the
-// local cache of passivated entities' states. No call blocks: StoreThread does the work, and `poll` delivers
-// the results.
+// LaneStore is the asynchronous interface through which a lane uses the state store, the local cache of
+// passivated entities' states. No call blocks: StoreThread does the work, and `poll` delivers the results.
 //
 //   open ─► StoreOpened ─► write… ─► StatesWritten…
 //                          read   ─► StatesRead

@@ -11,9 +11,9 @@
 // - Validate a shard's mark with `judge` (journal/store_mark.hpp) before trusting the shard's data. If the
 //   mark is invalid or anything is damaged, drop the shard and rebuild it from its log.
 //
-// Calls block on the disk, so a lane (worker thread) must not make them. The store is thread-safe, but the
-// caller must serialize the writes and drops of each shard. String views in arguments need to be valid only
-// during the call.
+// Calls block on the disk, so a lane must not make them. The store is thread-safe, but the caller must
+// serialize the writes and drops of each shard. String views in arguments need to be valid only during the
+// call.
 
 #include <cstddef>
 #include <cstdint>

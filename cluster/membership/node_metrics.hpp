@@ -18,7 +18,7 @@ struct NodeMetrics {
   Uid uid;
   std::uint32_t sequence = 0;        // increases while the process runs; the highest wins
   std::uint16_t cpu_permille = 0;    // CPU usage, relative to all CPUs that the member may use
-  std::uint16_t lanes_permille = 0;  // how busy the member's lanes (worker threads) are
+  std::uint16_t lanes_permille = 0;  // how busy the member's lanes are
   std::uint32_t memory_mib = 0;      // resident memory
   std::uint32_t shards = 0;          // the number of shards that are open on the member
   std::uint64_t lag = 0;             // the member's Kafka consumer lag, in records

@@ -1,6 +1,6 @@
 #pragma once
-// A CapturedTurn holds the bytes that a lane (worker thread) has copied from a watched entity's turn.
-// Decoding the bodies and comparing the states is left to `page_of`, which runs on the management thread.
+// A CapturedTurn holds the bytes that a lane has copied from a watched entity's turn. Decoding the bodies and
+// comparing the states is left to `page_of`, which runs on the management thread.
 
 #include <cstddef>
 #include <cstdint>

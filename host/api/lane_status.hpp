@@ -1,6 +1,6 @@
 #pragma once
-// This file defines the parts of a host's status (see status.hpp) that describe lanes (worker threads) and
-// entity types. A turn is one run of an entity's code, such as the handling of one message.
+// This file defines the parts of a host's status (see status.hpp) that describe lanes and entity types. A
+// turn is one run of an entity's code, such as the handling of one message.
 
 #include <cstdint>
 #include <optional>

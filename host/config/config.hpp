@@ -35,7 +35,7 @@ struct Node {
   std::uint32_t shutdown_grace_ms = 20'000;
   // How long records and outputs may wait in each step, so that they share requests to Kafka.
   std::uint32_t latency_ms = latency_ms_default;
-  // How long an idle lane (worker thread) busy-polls before it sleeps.
+  // How long an idle lane busy-polls before it sleeps.
   std::uint32_t lane_spin_us = 0;
   // How long back-pressure blocks a whole sending lane. After that, it blocks only the shards that send
   // tells.

@@ -31,8 +31,8 @@ struct Entry {
   std::string module;  // the module's id
   std::uint64_t number = 0;
   std::string bytes;
-  // The entity types of the module. A member opens no shard of these types until its lanes (worker threads)
-  // have applied the deployment with this `number`.
+  // The entity types of the module. A member opens no shard of these types until its lanes have applied the
+  // deployment with this `number`.
   std::vector<std::string> types;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 // Runtime is the interface through which the code that deploys modules uses a host's module files,
-// generations (loaded module files) and lanes (worker threads).
+// generations (loaded module files) and lanes.
 //
 // All calls are made on the host's control thread, and none blocks. Each callback is invoked once, later, on
 // that thread, unless the host stops. [control]

@@ -13,8 +13,8 @@
 namespace shoal::deployment {
 
 inline constexpr std::int64_t load_timeout_default_ms = 30'000;
-// Once a member has loaded the new file, a replacement waits for the member's lanes (worker threads) only
-// until this timeout, because a hung lane may be the reason for the replacement.
+// Once a member has loaded the new file, a replacement waits for the member's lanes only until this timeout,
+// because a hung lane may be the reason for the replacement.
 inline constexpr std::int64_t lanes_timeout_ms = 5'000;
 // How long a replacement waits to begin while a member is still loading the old file.
 inline constexpr std::int64_t catch_up_timeout_ms = 5'000;

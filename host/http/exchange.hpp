@@ -48,8 +48,8 @@ struct Response {
   std::string headers{};  // further header lines, each ending with CRLF
 };
 
-// Hands the management thread a function that builds the response, so that the lanes (worker threads) never
-// serialize JSON. A Deliver is copyable, and is called at most once per request, from any thread.
+// Hands the management thread a function that builds the response, so that the lanes never serialize JSON. A
+// Deliver is copyable, and is called at most once per request, from any thread.
 using Deliver = std::function<void(std::function<Response()>)>;
 
 // The result of a handler: either an immediate response, or a promise to call the request's Deliver later. If

@@ -60,7 +60,7 @@ class Responder {
   explicit Responder(const RouteCall& call) : context_(call.context) {}
 
   // Returns a callback for the host's result. `convert` builds the reply from that result. `convert` runs on
-  // the management thread, to keep that work off the lanes (worker threads).
+  // the management thread, to keep that work off the lanes.
   template <class T, class Convert>
   Callback<T> with(Convert convert) const {
     return [context = context_, convert](Result<T> result) {

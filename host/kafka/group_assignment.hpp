@@ -1,6 +1,6 @@
 #pragma once
 // GroupAssignment holds the partitions that a consumer group has assigned to this host. It connects the
-// group's member, which takes part in rebalances, with the lanes (worker threads), which read the partitions.
+// group's member, which takes part in rebalances, with the lanes, which read the partitions.
 //
 //   assigned ─claim─► claimed ─revoke─► revoked ─release─► gone
 //

@@ -2,9 +2,9 @@
 // GroupMember is this host's member of a Kafka consumer group, for a source with assignment = "group". It
 // takes part in rebalances, records their results in a GroupAssignment, and sends the lanes' offset commits.
 //
-// The member fetches nothing: it answers every rebalance with an empty assignment, and the lanes (worker
-// threads) read through their own consumers. It runs on a dedicated thread, [group], that never waits for a
-// lane or a module, so a slow turn cannot get the host evicted from the group. [any-thread]
+// The member fetches nothing: it answers every rebalance with an empty assignment, and the lanes read through
+// their own consumers. It runs on a dedicated thread, [group], that never waits for a lane or a module, so a
+// slow turn cannot get the host evicted from the group. [any-thread]
 
 #include <chrono>
 #include <functional>

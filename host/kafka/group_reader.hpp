@@ -1,8 +1,8 @@
 #pragma once
-// GroupReader is a lane's (worker thread's) reader for a source that has joined its consumer group. It
-// fetches through the lane's own consumer, but hands offset commits to the group's member, because Kafka
-// accepts commits only from the members of an active group. The lane is not woken for the outcome of a
-// commit, and gets it with its next `poll`. [lane]
+// GroupReader is a lane's reader for a source that has joined its consumer group. It fetches through the
+// lane's own consumer, but hands offset commits to the group's member, because Kafka accepts commits only
+// from the members of an active group. The lane is not woken for the outcome of a commit, and gets it with
+// its next `poll`. [lane]
 
 #include <chrono>
 #include <cstddef>

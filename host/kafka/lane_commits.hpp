@@ -1,6 +1,6 @@
 #pragma once
-// LaneCommits tracks the single offset commit that the Kafka consumer of a lane (worker thread) may have in
-// flight. Only this folder uses the class. [lane]
+// LaneCommits tracks the single offset commit that the Kafka consumer of a lane may have in flight. Only this
+// folder uses the class. [lane]
 
 #include <cstdint>
 #include <functional>

@@ -1,5 +1,5 @@
 #pragma once
-// LaneConsumer is the Kafka consumer that one lane (worker thread) uses for one consumer group.
+// LaneConsumer is the Kafka consumer that one lane uses for one consumer group.
 
 #include <chrono>
 #include <cstddef>

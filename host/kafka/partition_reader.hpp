@@ -1,6 +1,6 @@
 #pragma once
-// PartitionReader is the interface through which a lane (worker thread) consumes Kafka partitions.
-// LaneConsumer implements the interface, and so do in-memory topics in tests.
+// PartitionReader is the interface through which a lane consumes Kafka partitions. LaneConsumer implements
+// the interface, and so do in-memory topics in tests.
 
 #include <chrono>
 #include <cstddef>

@@ -1,5 +1,5 @@
 #pragma once
-// Producer is the single idempotent Kafka producer of a host. All lanes (worker threads) share it.
+// Producer is the single idempotent Kafka producer of a host. All lanes share it.
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
-// RecordSender is the interface through which lanes (worker threads) produce Kafka records. The host's
-// Producer implements the interface, and so do in-memory topics in tests.
+// RecordSender is the interface through which lanes produce Kafka records. The host's Producer implements the
+// interface, and so do in-memory topics in tests.
 
 #include <cstdint>
 #include <memory>

@@ -2,9 +2,9 @@
 // TypeRollouts reconciles each entity type of a host with its desired rollout, which specifies the
 // generations (loaded module versions) that run the type. It opens a new type, which means that it creates
 // the type's shards so that they can take messages. (A type that is fed from Kafka is opened by the source
-// controller instead, once its partition count is known.) It passes each change to the lanes (worker
-// threads), and closes the shards of a type that has no generation left. It reopens a type whose definition
-// has changed in the current configuration.
+// controller instead, once its partition count is known.) It passes each change to the lanes, and closes the
+// shards of a type that has no generation left. It reopens a type whose definition has changed in the current
+// configuration.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 

@@ -1,8 +1,8 @@
 #pragma once
 // An EntityType is a configured entity type as one generation (loaded version of a module) defines it. The
-// object is immutable and shared with the lanes (worker threads). Its destructor calls the module's
-// `release`, which must not run on a lane. The control thread therefore keeps a reference until no other
-// reference is left. [any-thread]
+// object is immutable and shared with the lanes. Its destructor calls the module's `release`, which must not
+// run on a lane. The control thread therefore keeps a reference until no other reference is left.
+// [any-thread]
 
 #include <memory>
 #include <string>

@@ -1,8 +1,7 @@
 #pragma once
 // Registry holds the generations and entity types of a host. A generation is one loaded version of a module.
-// Any thread may call the registry, and loads may overlap. The host's composition root owns the registry
-// and destroys it after the lanes (worker threads). A failed load changes nothing, and its error names the
-// file and the reason.
+// Any thread may call the registry, and loads may overlap. The host's composition root owns the registry and
+// destroys it after the lanes. A failed load changes nothing, and its error names the file and the reason.
 //
 // A module that provides shard allocation strategies is already deinitialized when it is listed, because
 // strategies run in other processes. Loading such a module replaces any strategy module with the same id or

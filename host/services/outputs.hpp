@@ -1,6 +1,6 @@
 #pragma once
 // Outputs owns what a host writes to Kafka with: the producer, the transactions' thread, and the table of
-// sinks and dead-letter topics. It makes them and the lanes (worker threads) follow the application.
+// sinks and dead-letter topics. It makes them and the lanes follow the application.
 //
 // The producer and the thread exist from the start, so that the lanes can keep pointers to them, but neither
 // contacts Kafka until an application needs it. Destroy this object after the lanes have been joined, and

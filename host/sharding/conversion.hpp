@@ -1,6 +1,5 @@
 #pragma once
-// These functions convert between the equivalent C++ types that the lanes (worker threads) and the sharding
-// protocol use.
+// These functions convert between the equivalent C++ types that the lanes and the sharding protocol use.
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"

@@ -1,6 +1,6 @@
 #pragma once
-// LaneWaits collects what this host's shards are waiting for. It reads what the lanes (worker threads)
-// publish, and detects hung lanes and blocking pools, which publish nothing. It never waits for them.
+// LaneWaits collects what this host's shards are waiting for. It reads what the lanes publish, and detects
+// hung lanes and blocking pools, which publish nothing. It never waits for them.
 //
 // It is not thread-safe, and holds one entry per lane and pool thread.
 

@@ -1,6 +1,6 @@
 #pragma once
-// LocalReaders passes the commands of sharding::Readers to the lanes (worker threads), which read ahead in
-// the logs of shards that other hosts run, and fetches their progress. No call waits for a lane.
+// LocalReaders passes the commands of sharding::Readers to the lanes, which read ahead in the logs of shards
+// that other hosts run, and fetches their progress. No call waits for a lane.
 //
 // The class is not thread-safe.
 

@@ -1,8 +1,7 @@
 #pragma once
-// LocalShards tracks the shards that this host's lanes (worker threads) were told to open. It passes the
-// commands of the shard region (sharding::Region) to the lanes, and returns the results to the region. For
-// each `open`, the region is eventually told exactly one way in which the shard ended: closed, lost or
-// refused.
+// LocalShards tracks the shards that this host's lanes were told to open. It passes the commands of the shard
+// region (sharding::Region) to the lanes, and returns the results to the region. For each `open`, the region
+// is eventually told exactly one way in which the shard ended: closed, lost or refused.
 //
 // In two cases this class closes a shard by itself, and informs the region afterwards. One is that another
 // owner has fenced the shard. The other is that the shard's log holds states in a format version that is

@@ -30,10 +30,10 @@ class OfferedTypes {
   // Takes effect with the next `offer`. A type that is not listed has the defaults.
   void set_settings(SettingsByType settings) { settings_ = std::move(settings); }
 
-  // Offers each type that is open on the lanes (worker threads), unless it is local, or the host has
-  // withdrawn it (stopped running it). Entity states are saved in versioned formats, and each offer states
-  // the newest format version that this host's module can read. Returns true if the lanes have opened or
-  // replaced a type since the last call.
+  // Offers each type that is open on the lanes, unless it is local, or the host has withdrawn it (stopped
+  // running it). Entity states are saved in versioned formats, and each offer states the newest format
+  // version that this host's module can read. Returns true if the lanes have opened or replaced a type since
+  // the last call.
   //
   // This function also records, in `sharding.region()`, which deployment (numbered rollout of a module) this
   // host runs for each type. While the cluster has a later deployment, no shard of that type opens here.

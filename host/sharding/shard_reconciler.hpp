@@ -1,7 +1,7 @@
 #pragma once
-// ShardReconciler makes the shards on this host's lanes (worker threads) match the cluster's table of homes.
-// A shard's home is the host to which the shard is assigned. The reconciler runs the state machine
-// `sharding::Sharding`, which does no I/O, executes that machine's outputs, and feeds the results back.
+// ShardReconciler makes the shards on this host's lanes match the cluster's table of homes. A shard's home is
+// the host to which the shard is assigned. The reconciler runs the state machine `sharding::Sharding`, which
+// does no I/O, executes that machine's outputs, and feeds the results back.
 //
 //   members, messages ─► Sharding ─► messages · the coordinator's log · Homes, open and close for the lanes
 //                           ▲                          │                           │

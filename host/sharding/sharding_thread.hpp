@@ -1,7 +1,7 @@
 #pragma once
 // ShardingThread runs a ShardReconciler on a dedicated thread, "sharding", and connects the reconciler to a
-// ClusterNode and to the lanes (worker threads). It also delivers incoming entity messages to the lanes, on
-// the transport's thread.
+// ClusterNode and to the lanes. It also delivers incoming entity messages to the lanes, on the transport's
+// thread.
 //
 // The application creates this object before the node, starts it once the node exists, and stops it
 // before the lanes drain. The object is destroyed after the node and after the lanes' threads have ended.

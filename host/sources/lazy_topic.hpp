@@ -14,7 +14,7 @@
 
 namespace shoal::sources {
 
-// The record counts of one output topic since the host started, summed over all lanes (worker threads).
+// The record counts of one output topic since the host started, summed over all lanes.
 struct OutputTotals {
   std::uint64_t emitted = 0;
   std::uint64_t acknowledged = 0;

@@ -4,9 +4,9 @@
 // source's rebalance listener in the same way.
 //
 // A module may block in these calls. The calls therefore run one at a time on a dedicated thread, [offsets],
-// and delay neither the lanes (worker threads) nor other sources' Kafka requests. Callers do not block
-// either, but poll until the result is available. A call that never returns leaves its source waiting, is
-// reported, and turns the host's shutdown into a forced shutdown.
+// and delay neither the lanes nor other sources' Kafka requests. Callers do not block either, but poll until
+// the result is available. A call that never returns leaves its source waiting, is reported, and turns the
+// host's shutdown into a forced shutdown.
 //
 // Bounds: there is at most one pending query per source, and one pending `release` per partition.
 

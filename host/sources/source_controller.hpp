@@ -3,8 +3,8 @@
 // Kafka topics that feeds one entity type.
 //
 // The controller has its own thread, called [sources], because Kafka's admin requests block. That thread
-// makes the decisions, and the lanes (worker threads) do the consuming. The controller owns the other classes
-// of this folder, runs them in a loop, and is their interface to the rest of the host.
+// makes the decisions, and the lanes do the consuming. The controller owns the other classes of this folder,
+// runs them in a loop, and is their interface to the rest of the host.
 
 #include <atomic>
 #include <cstddef>

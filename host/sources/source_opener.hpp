@@ -1,8 +1,8 @@
 #pragma once
-// SourceOpener hands a source's partitions to the lanes (worker threads): all of them when the source opens,
-// and later those of new topics and those that are added to a topic. Partition n of a topic is read by shard
-// n modulo the shard count. In a cluster, the lanes get a plan for every partition, and read those whose
-// shards are on this host. [sources]
+// SourceOpener hands a source's partitions to the lanes: all of them when the source opens, and later those
+// of new topics and those that are added to a topic. Partition n of a topic is read by shard n modulo the
+// shard count. In a cluster, the lanes get a plan for every partition, and read those whose shards are on
+// this host. [sources]
 
 #include <cstdint>
 #include <utility>

@@ -3,9 +3,9 @@
 // progress, that the source's offsets are committed, and that nobody else commits to its consumer group. It
 // explains any problem to the operator.
 //
-// It samples the counters of the lanes (worker threads) several times per `timeout`, and queries Kafka about
-// stalled partitions. A failure or stall that is shorter than `timeout` is not reported, because broker
-// restarts and leader changes are normal. The tag [sources] means the SourceController's thread.
+// It samples the counters of the lanes several times per `timeout`, and queries Kafka about stalled
+// partitions. A failure or stall that is shorter than `timeout` is not reported, because broker restarts and
+// leader changes are normal. The tag [sources] means the SourceController's thread.
 
 #include <atomic>
 #include <chrono>

@@ -1,6 +1,6 @@
 #pragma once
-// KafkaShardLogs is the ShardLogs of a journal in Kafka. It creates one client for each lane (worker thread),
-// and monitors the journal's topics. [control]
+// KafkaShardLogs is the ShardLogs of a journal in Kafka. It creates one client for each lane, and monitors
+// the journal's topics. [control]
 
 #include <atomic>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 // LaneStores owns a host's state store, the local cache of passivated entities' states, and gives each lane
-// (worker thread) access to the store. [control]
+// access to the store. [control]
 
 #include <chrono>
 #include <filesystem>

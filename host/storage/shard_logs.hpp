@@ -1,6 +1,6 @@
 #pragma once
-// ShardLogs is a running host's hold on its journal. It gives each lane (worker thread) a LaneLog for its
-// durable shards, and must outlive all logs that it returns. [control]
+// ShardLogs is a running host's hold on its journal. It gives each lane a LaneLog for its durable shards, and
+// must outlive all logs that it returns. [control]
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 // A CommitBuffer holds the log records of several shards that are written and synced as one group commit. The
-// lane (worker thread) fills the buffer and hands it to the log's thread; only one of the two uses it at a
-// time. `clear` keeps the buffer's memory for reuse.
+// lane fills the buffer and hands it to the log's thread; only one of the two uses it at a time. `clear`
+// keeps the buffer's memory for reuse.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 // Compaction reclaims space in a file log that no host is using. The log consists of claims and volumes. A
 // claim is the file with which an owner takes over a shard's log. A volume is the sequence of segment files
-// to which one lane (worker thread) writes the logs of its shards.
+// to which one lane writes the logs of its shards.
 //
 // Compaction deletes the same data as an owner does after a checkpoint: the claims before the claim in whose
 // epoch a shard's last checkpoint begins, and the segments that no remaining claim needs. Unlike an owner, it

@@ -1,7 +1,7 @@
 #pragma once
 // DataFile writes one volume of the file log. A volume is the sequence of equal-sized segment files that one
-// lane (worker thread) produces while it has the log open. Each commit (a header, called the head, and a
-// group of log records) is written only after the previous commit is synced. The class is not thread-safe.
+// lane produces while it has the log open. Each commit (a header, called the head, and a group of log
+// records) is written only after the previous commit is synced. The class is not thread-safe.
 //
 // Segments are fully allocated before use, so that a sync changes no metadata. The first segments are filled
 // with zeros. Later segments are obsolete segments under new names, so in the long run each byte is written

@@ -1,8 +1,8 @@
 #pragma once
-// FileLaneLog implements LaneLog on the file log, without a thread of its own. The calls of the lane (worker
-// thread) only queue commands. Whoever calls `work` executes the claims (which take ownership of a shard's
-// log), commits and reads, while the lane fills the next buffer. That caller is LogThread in a host, and the
-// scheduler in a simulator. The tags [lane] and [log] say which of the two sides uses a member.
+// FileLaneLog implements LaneLog on the file log, without a thread of its own. The calls of the lane only
+// queue commands. Whoever calls `work` executes the claims (which take ownership of a shard's log), commits
+// and reads, while the lane fills the next buffer. That caller is LogThread in a host, and the scheduler in a
+// simulator. The tags [lane] and [log] say which of the two sides uses a member.
 //
 // Submitted log records accumulate while the log is writing, so that one sync commits them all. Once a buffer
 // is large enough it becomes the next commit, whose records are written while the previous commit is synced.

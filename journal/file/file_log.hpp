@@ -1,8 +1,8 @@
 #pragma once
-// FileLog stores the logs of one lane's (worker thread's) shards in a directory of a local file system. A
-// process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences earlier
-// owners. The log records go into the lane's volume, a sequence of segment files. ../FORMAT.md specifies the
-// format, and README.md the fencing protocol.
+// FileLog stores the logs of one lane's shards in a directory of a local file system. A process becomes the
+// owner of a shard's log by writing a claim, which starts a new epoch and fences earlier owners. The log
+// records go into the lane's volume, a sequence of segment files. ../FORMAT.md specifies the format, and
+// README.md the fencing protocol.
 //
 // The class is synchronous and not thread-safe; FileLaneLog adapts it to LaneLog. After an I/O error the log
 // is broken and never writes again, even if the disk recovers.

@@ -1,8 +1,7 @@
 #pragma once
 // JournalReader gives tools read-only access to a file log. It sees each shard's log as the next owner would.
 // A process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences
-// earlier owners. A volume is the sequence of segment files to which one lane (worker thread) writes the logs
-// of its shards.
+// earlier owners. A volume is the sequence of segment files to which one lane writes the logs of its shards.
 //
 // The reader can run while hosts are writing, but may miss their latest commits. It is not thread-safe.
 

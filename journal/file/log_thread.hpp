@@ -1,5 +1,5 @@
 #pragma once
-// LogThread runs a FileLaneLog on a dedicated thread. Each lane (worker thread) has its own LogThread.
+// LogThread runs a FileLaneLog on a dedicated thread. Each lane has its own LogThread.
 
 #include <condition_variable>
 #include <memory>

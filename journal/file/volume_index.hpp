@@ -1,7 +1,7 @@
 #pragma once
 // VolumeIndex summarizes the log records in one volume, for each shard and epoch (period of ownership). A
-// volume is the sequence of segment files to which one lane (worker thread) writes the logs of its shards.
-// The index is built by an incremental scan, and is not thread-safe.
+// volume is the sequence of segment files to which one lane writes the logs of its shards. The index is built
+// by an incremental scan, and is not thread-safe.
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 #pragma once
 // KafkaAdmin creates the journal topic of an entity type, or verifies that an existing topic retains all
 // records, and reads the topic's journal id. Each partition of the topic is the log of one shard. Calls block
-// until the broker answers or the timeout expires, so a lane (worker thread) must never make them. Calls for
-// different types may run concurrently.
+// until the broker answers or the timeout expires, so a lane must never make them. Calls for different types
+// may run concurrently.
 
 #include <chrono>
 #include <cstdint>

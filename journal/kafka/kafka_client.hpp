@@ -1,8 +1,8 @@
 #pragma once
-// KafkaClient implements KafkaTopics with librdkafka, for one lane (worker thread). It has producers with
-// acks=all, and a consumer that fetches individual partitions. All producers but the first are created when
-// they are first used. The lane's KafkaLog owns the client. All calls are made on the lane's thread [lane],
-// and librdkafka's threads call the wake function.
+// KafkaClient implements KafkaTopics with librdkafka, for one lane. It has producers with acks=all, and a
+// consumer that fetches individual partitions. All producers but the first are created when they are first
+// used. The lane's KafkaLog owns the client. All calls are made on the lane's thread [lane], and librdkafka's
+// threads call the wake function.
 //
 // Starting or stopping a fetch waits for a librdkafka thread, but not for a broker.
 //

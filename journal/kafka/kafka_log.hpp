@@ -4,8 +4,7 @@
 // timeouts, and `poll` collects the results.
 //
 // Bounds: `has_capacity` limits uncommitted log records to append_bytes_max. At most fetches_max partitions
-// are read at a time, each with a bounded queue. The lane (worker thread) holds at most chunks_out_max
-// chunks.
+// are read at a time, each with a bounded queue. The lane holds at most chunks_out_max chunks.
 //
 // All calls are made on the lane's thread [lane]. A Kafka error ends the lane's ownership of the affected
 // shard's log, and is reported as Failed or ClaimRefused.

@@ -1,7 +1,7 @@
 #pragma once
 // KafkaShard represents one period of ownership (an epoch) of the Kafka partition that holds a shard's log.
 // The epoch starts with a claim message, which fences earlier owners. A "message" is one Kafka record, and
-// may hold many log records. KafkaLog owns and drives the object, on its lane (worker thread). [lane]
+// may hold many log records. KafkaLog owns and drives the object, on its lane. [lane]
 //
 //   scanning ─► claiming ─► owned ─► over (closed, refused or failed: reported once, as the last outcome)
 //

@@ -1,7 +1,7 @@
 #pragma once
 // KafkaTopics is the non-blocking interface through which the Kafka journal writes and reads partitions.
-// Tests substitute an in-memory implementation. Each lane (worker thread) has its own instance, and
-// everything except the wake function runs on the lane's thread. [lane]
+// Tests substitute an in-memory implementation. Each lane has its own instance, and everything except the
+// wake function runs on the lane's thread. [lane]
 //
 // A retry may write a message (a Kafka record) twice, or behind a later one. A message that is reported as
 // failed may still have been written, and so may later messages.

@@ -1,8 +1,7 @@
 #pragma once
-// StoreQueue implements LaneStore on a StateStore, without a thread of its own. The calls of the lane (worker
-// thread) only queue commands, and whoever calls `work` executes the commands. That caller is StoreThread in
-// a host, and the scheduler in a simulator. The tags [lane] and [store] say which of the two sides uses a
-// member.
+// StoreQueue implements LaneStore on a StateStore, without a thread of its own. The calls of the lane only
+// queue commands, and whoever calls `work` executes the commands. That caller is StoreThread in a host, and
+// the scheduler in a simulator. The tags [lane] and [store] say which of the two sides uses a member.
 //
 // The lane keeps the queue bounded: it limits the bytes of pending writes, runs one scan at a time, and reads
 // only the states for which messages are waiting.

@@ -1,7 +1,7 @@
 #pragma once
-// StoreSweeper deletes a shard's data from the local state store when no lane (worker thread) of this host
-// has owned the shard for a while. The sweeper has no clock: a shard is dropped by the second `sweep` after
-// the shard was closed, unless it is reopened first.
+// StoreSweeper deletes a shard's data from the local state store when no lane of this host has owned the
+// shard for a while. The sweeper has no clock: a shard is dropped by the second `sweep` after the shard was
+// closed, unless it is reopened first.
 //
 // The class is thread-safe. Calls block on the disk, so a lane must not make them. It holds one entry for
 // each stored shard that no lane owns.

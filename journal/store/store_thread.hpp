@@ -1,6 +1,6 @@
 #pragma once
-// StoreThread runs a StoreQueue on a dedicated thread. Each lane (worker thread) has its own StoreThread, and
-// all of these share one StateStore.
+// StoreThread runs a StoreQueue on a dedicated thread. Each lane has its own StoreThread, and all of these
+// share one StateStore.
 
 #include <condition_variable>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
-// least-shards is the built-in shard allocation strategy. It gives every lane (worker thread) in the cluster
-// the same number of shards.
+// least-shards is the built-in shard allocation strategy. It gives every lane in the cluster the same number
+// of shards.
 
 #include <cstdint>
 

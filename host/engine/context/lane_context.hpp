@@ -1,7 +1,7 @@
 #pragma once
-// LaneContext holds the data that the components of one lane (worker thread) share: the shards, the output
-// buffers, the inbox, the log and the state store. It calls none of the components. A turn is one run of an
-// entity's code, such as the handling of one message.
+// LaneContext holds the data that the components of one lane share: the shards, the output buffers, the
+// inbox, the log and the state store. It calls none of the components. A turn is one run of an entity's code,
+// such as the handling of one message.
 //
 // The lane owns the context, and declares it before the components so that it outlives them. Other threads
 // may use `inbox`, `counters`, `lease`, `watermarks` and `draining`; everything else is only for the lane's

@@ -1,6 +1,6 @@
 #pragma once
-// LaneOptions holds the options of a lane (worker thread). They are plain values, and whatever they point to
-// must outlive the lane.
+// LaneOptions holds the options of a lane. They are plain values, and whatever they point to must outlive the
+// lane.
 
 #include <chrono>
 #include <cstddef>

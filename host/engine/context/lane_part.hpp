@@ -1,6 +1,6 @@
 #pragma once
-// A LanePart is a feature's state and work on one lane (worker thread). The lane owns its parts, and calls
-// them in the order in which they were added. No call is made for each record or message. [lane]
+// A LanePart is a feature's state and work on one lane. The lane owns its parts, and calls them in the order
+// in which they were added. No call is made for each record or message. [lane]
 
 #include <cstdint>
 #include <memory>

@@ -2,7 +2,7 @@
 // ReplayHolds counts the unacknowledged emits, reliable tells and asks of dead letters that shards without a
 // log have replayed. It does for such a letter what an OffsetLedger does for a Kafka record.
 //
-// The object does no I/O. One lane (worker thread) owns and uses it.
+// The object does no I/O. One lane owns and uses it.
 
 #include <cstddef>
 #include <cstdint>

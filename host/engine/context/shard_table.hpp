@@ -1,6 +1,6 @@
 #pragma once
-// ShardTable owns the entity types and shards of one lane (worker thread), and only that lane uses it.
-// Removing a shard also removes the shard from every list that refers to it.
+// ShardTable owns the entity types and shards of one lane, and only that lane uses it. Removing a shard also
+// removes the shard from every list that refers to it.
 
 #include <atomic>
 #include <cstdint>

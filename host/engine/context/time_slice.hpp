@@ -1,5 +1,5 @@
 #pragma once
-// TimeSlice limits how long a lane (worker thread) runs one kind of work before it turns to the others.
+// TimeSlice limits how long a lane runs one kind of work before it turns to the others.
 //
 // Reading the clock takes as long as a fast turn, so only some turns are followed by a reading: every 32nd,
 // each one during which something arrived in the inbox, and all of them for a while after a slow turn. [lane]

@@ -1,6 +1,6 @@
 #pragma once
-// TurnLease says until when the non-durable shards of a lane (worker thread) may run turns. Such a shard has
-// no log that could fence its former host, so the cluster moves it only after that host's lease has expired.
+// TurnLease says until when the non-durable shards of a lane may run turns. Such a shard has no log that
+// could fence its former host, so the cluster moves it only after that host's lease has expired.
 // scheduling.md describes what a lane does meanwhile.
 //
 // The lease has a deadline on two clocks, because the steady clock stops while a virtual machine is

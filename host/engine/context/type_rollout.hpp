@@ -1,7 +1,7 @@
 #pragma once
-// TypeRollout is the mutable part of an open entity type. It holds the latest rollout that the lanes (worker
-// threads) were given, and the lanes' progress in applying it. A rollout says which module versions run the
-// type. There is one mutex, which is never held while other code is called. [any-thread]
+// TypeRollout is the mutable part of an open entity type. It holds the latest rollout that the lanes were
+// given, and the lanes' progress in applying it. A rollout says which module versions run the type. There is
+// one mutex, which is never held while other code is called. [any-thread]
 
 #include <cstdint>
 #include <memory>

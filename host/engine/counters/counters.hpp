@@ -1,7 +1,7 @@
 #pragma once
-// This file defines the counters that the lanes (worker threads) keep for the status and for metrics. Each
-// counter has one writer, its lane, and any number of readers. Some counters are updated only at the lane's
-// tick, every 100 ms.
+// This file defines the counters that the lanes keep for the status and for metrics. Each counter has one
+// writer, its lane, and any number of readers. Some counters are updated only at the lane's tick, every 100
+// ms.
 //
 // All counters are relaxed atomics unless an order is stated. A reader that loads a count of completions
 // before the matching count of starts never sees more completions than starts.

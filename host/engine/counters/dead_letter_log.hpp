@@ -2,10 +2,10 @@
 // DeadLetterLog keeps the most recent dead letters in memory, for operators. An entry has the receiver, the
 // sender and the reason, but never the payload.
 //
-// Each lane (worker thread) writes its own ring buffer, and any thread may read all rings. A ring's mutex is
-// held only to move one entry or to copy entries for a reader. Entries are numbered in ascending order across
-// all lanes, so a reader that resumes after the last number it saw gets all remaining entries, and learns how
-// many it missed.
+// Each lane writes its own ring buffer, and any thread may read all rings. A ring's mutex is held only to
+// move one entry or to copy entries for a reader. Entries are numbered in ascending order across all lanes,
+// so a reader that resumes after the last number it saw gets all remaining entries, and learns how many it
+// missed.
 
 #include <atomic>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
-// EdgeCounters counts what the entities of one type on one lane (worker thread) have sent, by destination.
-// These are the edges of the dashboard's pipeline. The size is fixed, so counting never allocates or locks.
+// EdgeCounters counts what the entities of one type on one lane have sent, by destination. These are the
+// edges of the dashboard's pipeline. The size is fixed, so counting never allocates or locks.
 
 #include <array>
 #include <atomic>

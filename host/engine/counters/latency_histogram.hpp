@@ -2,9 +2,8 @@
 // LatencyHistogram is a cumulative histogram of durations. To cover an interval, a reader subtracts two
 // readings.
 //
-// One lane (worker thread) writes the histogram, and any thread may read it. The atomics are relaxed, so a
-// reading may lag by a few samples. Unlike LatencyWindow, this histogram never resets, and its bucket bounds
-// are round numbers.
+// One lane writes the histogram, and any thread may read it. The atomics are relaxed, so a reading may lag by
+// a few samples. Unlike LatencyWindow, this histogram never resets, and its bucket bounds are round numbers.
 
 #include <algorithm>
 #include <array>

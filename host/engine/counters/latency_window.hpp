@@ -1,6 +1,5 @@
 #pragma once
-// LatencyWindow holds the distribution of recent durations. One lane (worker thread) writes it, and any
-// thread may read it.
+// LatencyWindow holds the distribution of recent durations. One lane writes it, and any thread may read it.
 //
 // Each power of two has eight buckets, so a quantile is at most 12.5 % too high. Two time windows alternate,
 // and readers see the current and the previous window. The atomics are relaxed, so a reading may lag by a few

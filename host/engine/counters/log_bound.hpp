@@ -1,7 +1,7 @@
 #pragma once
-// LogBound rate-limits one kind of diagnostic log line. A lane (worker thread) may write `lines_max` such
-// lines between two of its periodic ticks, and logs the number of suppressed lines at the tick. Only the
-// owning lane uses the object.
+// LogBound rate-limits one kind of diagnostic log line. A lane may write `lines_max` such lines between two
+// of its periodic ticks, and logs the number of suppressed lines at the tick. Only the owning lane uses the
+// object.
 
 #include <cstdint>
 #include <utility>

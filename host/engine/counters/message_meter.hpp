@@ -1,5 +1,5 @@
 #pragma once
-// A MessageMeter counts and times the turns of one message of one entity type on one lane (worker thread).
+// A MessageMeter counts and times the turns of one message of one entity type on one lane.
 //
 // The counts are exact. Reading the clock twice can cost as much as a turn, so durations are sampled: the
 // first 64 turns of every 100 ms are all timed, and later ones at random gaps that grow to at most 255 turns.

@@ -1,6 +1,6 @@
 #pragma once
-// ReadAheadStatus passes the progress of one read-ahead from its lane (worker thread) to other threads. The
-// lane holds it for as long as the read-ahead may write to the state store. [any-thread]
+// ReadAheadStatus passes the progress of one read-ahead from its lane to other threads. The lane holds it for
+// as long as the read-ahead may write to the state store. [any-thread]
 
 #include <algorithm>
 #include <cstdint>

@@ -44,8 +44,7 @@ struct Evidence {
 struct RolloutProgress {
   static constexpr std::size_t stuck_listed_max = 20;
 
-  // The totals of one generation, since it reached the lanes (worker threads). A turn is one run of a
-  // handler.
+  // The totals of one generation, since it reached the lanes. A turn is one run of a handler.
   struct Generation {
     std::uint64_t entities = 0;
     std::uint64_t turns = 0;

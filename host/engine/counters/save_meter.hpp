@@ -1,7 +1,7 @@
 #pragma once
-// SaveMeter watches the states that one type's entities save after their turns on one lane (worker thread).
-// It detects the two signs that a state holds a collection which belongs in rows: saving takes most of the
-// lane's processor time, or a state is near the size limit.
+// SaveMeter watches the states that one type's entities save after their turns on one lane. It detects the
+// two signs that a state holds a collection which belongs in rows: saving takes most of the lane's processor
+// time, or a state is near the size limit.
 //
 // Only large states are timed, and only some of them, so small states cost two comparisons. [lane]
 

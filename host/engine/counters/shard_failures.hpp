@@ -1,7 +1,6 @@
 #pragma once
-// ShardFailures holds the reasons why durable shards of one lane (worker thread) are closed. A shard that is
-// merely opening or closing has none. The lane writes, and any thread may read. It has one entry per shard at
-// most.
+// ShardFailures holds the reasons why durable shards of one lane are closed. A shard that is merely opening
+// or closing has none. The lane writes, and any thread may read. It has one entry per shard at most.
 
 #include <cstddef>
 #include <map>

@@ -1,5 +1,5 @@
 #pragma once
-// ShardSet holds shard numbers that one lane (worker thread) updates at its ticks, and any thread may read.
+// ShardSet holds shard numbers that one lane updates at its ticks, and any thread may read.
 
 #include <cstdint>
 #include <mutex>

@@ -1,8 +1,8 @@
 #pragma once
-// ShardWork measures how much time a lane (worker thread) spends on one shard. A batch of Kafka records is
-// timed as a whole. Other turns (runs of an entity's handler) are sampled with probability 1/`period` and
-// weighted by `period`. The period adapts to the duration of the shard's turns, so that slow turns are always
-// timed and fast turns rarely.
+// ShardWork measures how much time a lane spends on one shard. A batch of Kafka records is timed as a whole.
+// Other turns (runs of an entity's handler) are sampled with probability 1/`period` and weighted by `period`.
+// The period adapts to the duration of the shard's turns, so that slow turns are always timed and fast turns
+// rarely.
 //
 // An instance is owned by the shard and used only on the shard's lane. Sampling starts with the first
 // `take_ns`, so a host without a cluster, which never calls it, times no turn. The sampling is seeded, and

@@ -1,6 +1,6 @@
 #pragma once
-// A SpanQueue carries the spans of one lane (worker thread) to the thread that exports them. It is a ring
-// buffer without locks, whose slots keep the memory of their strings. A full queue drops the new span.
+// A SpanQueue carries the spans of one lane to the thread that exports them. It is a ring buffer without
+// locks, whose slots keep the memory of their strings. A full queue drops the new span.
 
 #include <atomic>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
-// TurnWatch lets other threads see which turn a lane (worker thread) is running. A turn is one run of an
-// entity's code, such as the handling of one message.
+// TurnWatch lets other threads see which turn a lane is running. A turn is one run of an entity's code, such
+// as the handling of one message.
 //
 // The class works like a seqlock. The lane is the only writer, with a few stores per turn, and readers never
 // block the lane. A read that overlaps a write returns no turn, so a reader that watches for stuck turns has

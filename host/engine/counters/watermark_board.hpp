@@ -3,8 +3,8 @@
 // ../watermarks.md). Reports may be lost, repeated or reordered, because the board keeps their maximum. It
 // also shows what holds back the watermarks of the host's own shards.
 //
-// The lanes (worker threads) of a host share one board. It has one entry for each shard of a timed type, and
-// no turn takes its lock. [any-thread]
+// The lanes of a host share one board. It has one entry for each shard of a timed type, and no turn takes its
+// lock. [any-thread]
 
 #include <atomic>
 #include <cstdint>

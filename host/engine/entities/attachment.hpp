@@ -48,7 +48,7 @@ struct EntityTimer {
   std::chrono::milliseconds delay{0};  // the delay as originally requested
 };
 
-// Receives the entity's state for inspection. The callback is called once, on the lane (worker thread).
+// Receives the entity's state for inspection. The callback is called once, on the lane.
 using OnDescribed = std::function<void(Result<std::string>)>;
 
 // The last turn (`on_stop`) of an entity that is stopping or passivating.

@@ -4,8 +4,8 @@
 // An entity's slot is the memory that holds its object. The folder's README has a diagram of the entity
 // modes.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). A function that takes
-// a Turn requires that the turn has begun, and may destroy the entity.
+// An instance is owned by the shard and used only on the shard's lane. A function that takes a Turn requires
+// that the turn has begun, and may destroy the entity.
 
 #include <cstdint>
 #include <functional>

@@ -5,7 +5,7 @@
 //
 // A HashIndex maps hashes to block numbers, so a look-up touches one of its cells and the block. Blocks are
 // allocated in chunks that never move, so a slot keeps its address for the life of its object. Only the lane
-// (worker thread) that owns the shard uses the table.
+// that owns the shard uses the table.
 //
 // During a module replacement the table has two sides, one for each generation (loaded version of the
 // module). Each block is on one side. When a block moves to the other side, it keeps its block number and its

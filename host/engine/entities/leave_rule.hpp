@@ -1,6 +1,6 @@
 #pragma once
 // LeaveRule decides what happens to an entity that is about to stop or passivate. It has no side effects,
-// because both the lanes (worker threads) and the pool threads of blocking types use it.
+// because both the lanes and the pool threads of blocking types use it.
 
 #include <cstdint>
 

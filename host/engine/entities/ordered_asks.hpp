@@ -5,7 +5,7 @@
 // arrives early. ordered_asks.md describes how the other components use the queues.
 //
 // Queues belong to entity ids, so they outlive an asker's incarnations. An instance is owned by the shard and
-// used only on the shard's lane (worker thread). Entries and their buffers are reused.
+// used only on the shard's lane. Entries and their buffers are reused.
 
 #include <cstddef>
 #include <cstdint>

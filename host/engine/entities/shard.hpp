@@ -2,10 +2,10 @@
 // A Shard holds the entities of one shard of one entity type, and dispatches Kafka records and messages to
 // them.
 //
-// One lane (worker thread) owns and uses the object. An entity is created by its first message, and runs one
-// turn at a time. A turn is one run of an entity's code, such as the handling of one message. A turn's
-// outputs are buffered in the lane's Outputs. A failed turn is rolled back, and the entity's object is
-// destroyed. A message that an entity cannot run yet is queued, and later returned by `take_waiting`.
+// One lane owns and uses the object. An entity is created by its first message, and runs one turn at a time.
+// A turn is one run of an entity's code, such as the handling of one message. A turn's outputs are buffered
+// in the lane's Outputs. A failed turn is rolled back, and the entity's object is destroyed. A message that
+// an entity cannot run yet is queued, and later returned by `take_waiting`.
 
 #include <cstddef>
 #include <cstdint>

@@ -89,7 +89,7 @@ struct ShardFlags {
 
 class ShardContext : public ShardOptions {
  public:
-  // `shard` is used only to put the shard on the work lists of its lane (worker thread).
+  // `shard` is used only to put the shard on the work lists of its lane.
   ShardContext(ShardOptions options, Shard* shard);
 
   Generations& generations() const { return memory->generations; }

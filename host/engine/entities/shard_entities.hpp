@@ -2,8 +2,8 @@
 // ShardEntities is a shard's EntityTable, extended with the data that the host keeps outside the entities'
 // objects: each entity's optional Attachment, and the DurableState of durable entities.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It only manages
-// memory, and never calls an entity's code.
+// An instance is owned by the shard and used only on the shard's lane. It only manages memory, and never
+// calls an entity's code.
 
 #include <cstdint>
 #include <memory>

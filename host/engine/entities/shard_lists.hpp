@@ -1,6 +1,6 @@
 #pragma once
-// ShardLists holds the work lists of one lane (worker thread). There is one list for each kind of work, with
-// the shards that have such work pending. Only that lane uses the object.
+// ShardLists holds the work lists of one lane. There is one list for each kind of work, with the shards that
+// have such work pending. Only that lane uses the object.
 
 #include <array>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
-// ShardSharedState holds the state that all shards of one lane (worker thread) share. Only that lane, which
-// owns the object, uses it.
+// ShardSharedState holds the state that all shards of one lane share. Only that lane, which owns the object,
+// uses it.
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // ShardStop ends all entities of a shard. It works in time slices when the shard closes, and ends all
 // entities at once when the shard has lost its log. An entity's last turn is the call of its `on_stop`.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
-// TypePolicy holds the configured life cycle of one type's entities. TypeMemory holds what one lane (worker
-// thread) tracks for the entities of a type, including data that outlives an entity's restarts.
+// TypePolicy holds the configured life cycle of one type's entities. TypeMemory holds what one lane tracks
+// for the entities of a type, including data that outlives an entity's restarts.
 
 #include <atomic>
 #include <chrono>

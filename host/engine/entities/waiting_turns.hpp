@@ -1,8 +1,8 @@
 #pragma once
 // WaitingTurns manages the entities' mailboxes. A mailbox holds the Kafka records and messages that an entity
 // cannot run yet. For a blocking type, it also holds the entity's "own turns": work such as timers and
-// replies that waits for a pool thread. This class accounts for the queued bytes, and notifies the lane
-// (worker thread) or the BlockingPort when an entity is ready.
+// replies that waits for a pool thread. This class accounts for the queued bytes, and notifies the lane or
+// the BlockingPort when an entity is ready.
 //
 // An instance is owned by the shard and used only on the shard's lane. A message that exceeds the byte limit
 // of its entity or type is refused as overloaded, and then waits in MessageRun or at its sender. Kafka

@@ -2,9 +2,9 @@
 // Eviction is the interface of the policies that choose which entity to passivate when a shard exceeds its
 // limit of active entities. A shard without a limit has no Eviction.
 //
-// One lane (worker thread) owns the object, which does no I/O. An entity is identified by its block number in
-// the shard's EntityTable, and that number also indexes the policy's own array. A shard over its limit asks
-// for victims until there are none:
+// One lane owns the object, which does no I/O. An entity is identified by its block number in the shard's
+// EntityTable, and that number also indexes the policy's own array. A shard over its limit asks for victims
+// until there are none:
 //
 //   while (const auto block = eviction.victim()) { passivate that entity; eviction.removed(*block); }
 //

@@ -45,8 +45,8 @@ class IdleCensus {
   std::array<std::uint64_t, class_count> counts_{};
 };
 
-// The command for one lane (worker thread): passivate all entities that have been idle for at least
-// `all_from_ticks`, and up to `some_max` of the entities that have been idle for at least `some_from_ticks`.
+// The command for one lane: passivate all entities that have been idle for at least `all_from_ticks`, and up
+// to `some_max` of the entities that have been idle for at least `some_from_ticks`.
 struct ShedCommand {
   std::uint32_t now_tick = 0;  // idle times are measured up to this tick
   std::uint32_t all_from_ticks = UINT32_MAX;

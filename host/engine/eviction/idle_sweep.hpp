@@ -6,7 +6,7 @@
 // bounded number of blocks, enough to cover the table in half the timeout. An entity is thus found 1 to 1.5
 // timeouts after its last message, or slightly later while the table grows. Timestamps are 32-bit counts of
 // 100 ms ticks, and so take 4 bytes per block. They wrap after 13 years, which does not affect their
-// differences. One lane (worker thread) owns the object, and passes the time.
+// differences. One lane owns the object, and passes the time.
 
 #include <algorithm>
 #include <cstdint>

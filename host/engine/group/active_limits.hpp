@@ -1,6 +1,6 @@
 #pragma once
 // ActiveLimits holds how many entities of each type may be active on this host, as set by the application.
-// The lanes (worker threads) poll the limits of their types. The class is thread-safe,
+// The lanes poll the limits of their types. The class is thread-safe,
 // and holds one mutex during a look-up.
 
 #include <atomic>

@@ -1,6 +1,5 @@
 #pragma once
-// HangDetector enforces node.turn_timeout. It samples the lanes (worker threads) from outside, so a turn
-// pays nothing for it.
+// HangDetector enforces node.turn_timeout. It samples the lanes from outside, so a turn pays nothing for it.
 //
 // A lane that makes no progress is charged for its CPU time, as in an endless loop, and for the time that it
 // sleeps, as in a deadlock. It is not charged while it waits for a CPU or a disk, or is stopped by a

@@ -1,8 +1,8 @@
 #pragma once
-// LaneChoice assigns each shard of a host to the least loaded lane (worker thread). To spread the shards of
-// one type, each such shard on a lane adds a small constant to that lane's load. Ties go to the lane with the
-// fewest shards of all types. A new shard is assumed to have an average load. The choice is stored in the
-// type's Placement, which maps entity ids to shards, and shards to lanes.
+// LaneChoice assigns each shard of a host to the least loaded lane. To spread the shards of one type, each
+// such shard on a lane adds a small constant to that lane's load. Ties go to the lane with the fewest shards
+// of all types. A new shard is assumed to have an average load. The choice is stored in the type's Placement,
+// which maps entity ids to shards, and shards to lanes.
 //
 // The class is thread-safe. Each `placement` must outlive this object, or be passed to `forget`.
 

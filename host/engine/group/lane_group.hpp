@@ -1,6 +1,6 @@
 #pragma once
-// LaneGroup owns the lanes (worker threads) of a host, and assigns shards to them. It is owned by the host's
-// composition root. Any thread may call the members that are not tagged [control].
+// LaneGroup owns the lanes of a host, and assigns shards to them. It is owned by the host's composition root.
+// Any thread may call the members that are not tagged [control].
 
 #include <atomic>
 #include <chrono>

@@ -1,6 +1,6 @@
 #pragma once
-// ReadAheadTable records which shards a host reads ahead, and on which lanes (worker threads). LaneGroup owns
-// it, and guards it with its mutex.
+// ReadAheadTable records which shards a host reads ahead, and on which lanes. LaneGroup owns it, and guards
+// it with its mutex.
 
 #include <map>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // RemoteReceiver decodes the sections (transport messages) from other hosts, and delivers each section's
-// content as one batch to each local lane (worker thread). It validates everything that a lane relies on. It
-// never blocks, and needs no back-pressure because each sender has a flow-control window.
+// content as one batch to each local lane. It validates everything that a lane relies on. It never blocks,
+// and needs no back-pressure because each sender has a flow-control window.
 //
 // The LaneGroup owns the receiver. One thread calls `receive`, and any thread may call `make_known`.
 

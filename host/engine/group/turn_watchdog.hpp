@@ -1,6 +1,6 @@
 #pragma once
-// TurnWatchdog reports a lane (worker thread), or a pool thread of a blocking type, that is stuck in a turn.
-// A turn is one run of an entity's code, such as the handling of one message.
+// TurnWatchdog reports a lane, or a pool thread of a blocking type, that is stuck in a turn. A turn is one
+// run of an entity's code, such as the handling of one message.
 //
 // The watchdog cannot abort the turn. It only identifies the turn, while the other threads keep running. A
 // turn's duration is measured from the first check that saw the turn, and so is underestimated by up to a

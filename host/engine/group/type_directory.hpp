@@ -41,7 +41,7 @@ struct OpenType {
   bool needs_ready_module = true;  // see TypePolicy
   // Which module versions run the type's entities, and how far a switch between versions has progressed.
   std::shared_ptr<TypeRollout> rollout;
-  std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane (worker thread)
+  std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // the limit of active entities; 0 means no limit
   std::shared_ptr<ShardLoads> loads;                       // what each shard costs
   RequestWindow::Options requests;              // the budget that the shards' request windows share

@@ -2,7 +2,7 @@
 // BlockingRun submits the turns of blocking entity types to their thread pools, and collects the results (see
 // entities/blocking/README.md). A turn is one run of an entity's code, such as the handling of one message.
 //
-// One lane (worker thread) owns and uses the object. The pools must be joined before the object is destroyed.
+// One lane owns and uses the object. The pools must be joined before the object is destroyed.
 
 #include <memory>
 #include <vector>

@@ -3,7 +3,7 @@
 // starts of workers and remembered entities, and the passivation of idle entities. Each call does a bounded
 // amount of work, and divides the work among the shards so that no shard starves.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstdint>
 #include <map>

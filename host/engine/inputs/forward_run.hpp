@@ -2,7 +2,7 @@
 // ForwardRun runs the Kafka records that other shards have forwarded to this lane's shards. Its gate delays
 // each until the receiving shard has consumed the older records of its own partitions. See ../forwarding.md.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstdint>
 #include <optional>

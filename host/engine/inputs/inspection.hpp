@@ -1,6 +1,6 @@
 #pragma once
 // These functions read an entity's state, rows and history for the management API.
-// `done` is called once, on the shard's lane (worker thread). [lane]
+// `done` is called once, on the shard's lane. [lane]
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
-// These functions drive the circuit breakers of a lane's (worker thread's) shards. See
-// entities/failures/circuit_breaker.hpp. [lane]
+// These functions drive the circuit breakers of a lane's shards. See entities/failures/circuit_breaker.hpp.
+// [lane]
 
 #include <string_view>
 

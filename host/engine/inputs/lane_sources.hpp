@@ -1,7 +1,7 @@
 #pragma once
-// LaneSources holds the sources that one lane (worker thread) consumes, and tracks which partitions feed
-// which shard. A source is a set of Kafka topics that feeds an entity type. Partitions are added and removed
-// while the lane runs.
+// LaneSources holds the sources that one lane consumes, and tracks which partitions feed which shard. A
+// source is a set of Kafka topics that feeds an entity type. Partitions are added and removed while the lane
+// runs.
 //
 // If the host has joined a source's consumer group, a partition is read only while the lane has both its
 // shard and a claim from the group (see kafka::GroupAssignment).

@@ -7,7 +7,7 @@
 // therefore prefetched several at a time, so that these stalls overlap (Chen et al., "Improving Hash Join
 // Performance through Prefetching", 2004).
 //
-// The object exists only while a lane (worker thread) runs one batch of records or messages. [lane]
+// The object exists only while a lane runs one batch of records or messages. [lane]
 
 #include <array>
 #include <cstddef>

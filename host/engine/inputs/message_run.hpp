@@ -1,7 +1,7 @@
 #pragma once
-// MessageRun delivers messages to the entities of one lane (worker thread). It takes message batches from
-// this lane, other lanes and external callers, runs the tells, asks and replies in them, and ensures that
-// every asker gets exactly one answer.
+// MessageRun delivers messages to the entities of one lane. It takes message batches from this lane, other
+// lanes and external callers, runs the tells, asks and replies in them, and ensures that every asker gets
+// exactly one answer.
 //
 // Only that lane, which owns the object, uses it.
 

@@ -1,6 +1,6 @@
 #pragma once
-// PreparationRun calls the sources' RecordPreparers on a lane (worker thread). It attributes a crash or a
-// hang to the record, and retries the records for which partitions wait. See ../formats.md. [lane]
+// PreparationRun calls the sources' RecordPreparers on a lane. It attributes a crash or a hang to the record,
+// and retries the records for which partitions wait. See ../formats.md. [lane]
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
-// ReadAheads replays the logs of shards that other hosts run, so that one lane (worker thread) can open these
-// shards quickly. Each reader is an ordinary Shard whose recovery starts before its claim, and which the rest
-// of the lane does not see. See shard_log/read_ahead.md.
+// ReadAheads replays the logs of shards that other hosts run, so that one lane can open these shards quickly.
+// Each reader is an ordinary Shard whose recovery starts before its claim, and which the rest of the lane
+// does not see. See shard_log/read_ahead.md.
 //
 // Only that lane, which owns the object, uses it.
 

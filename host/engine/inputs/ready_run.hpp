@@ -3,7 +3,7 @@
 // queued at their entities. Each call does a bounded amount of work, and returns false if there was nothing
 // to do.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstddef>
 #include <cstdint>

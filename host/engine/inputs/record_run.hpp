@@ -3,7 +3,7 @@
 // the entities' handlers, sends their outputs, and updates the partition's OffsetLedger. SourceReader::tick
 // then commits the offsets. The batch of a join has the records of all its partitions, in timestamp order.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstddef>
 #include <cstdint>

@@ -3,7 +3,7 @@
 // sent either by a durable shard or while a Kafka record is being handled. Each such tell runs exactly once,
 // in its sender's order, and is retransmitted until the receiver has committed it. See shard_tables/tells.md.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstdint>
 #include <set>

@@ -1,6 +1,6 @@
-// ReplyRun completes the asks that were made on one lane (worker thread). It handles replies and timeouts,
-// retries asks to durable types, and gives each asker exactly one answer. An entity gets the answer in
-// `on_reply`, and an external caller in its callback. shard_log/requests.md describes the protocol.
+// ReplyRun completes the asks that were made on one lane. It handles replies and timeouts, retries asks to
+// durable types, and gives each asker exactly one answer. An entity gets the answer in `on_reply`, and an
+// external caller in its callback. shard_log/requests.md describes the protocol.
 //
 // Only that lane, which owns the object, uses it.
 #pragma once

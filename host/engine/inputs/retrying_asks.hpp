@@ -1,6 +1,6 @@
-// RetryingAsks repeats the asks with `retry_for` that the durable entities of one lane (worker thread) have
-// made. ReplyRun passes it the replies and timers of such asks, and ends the asks. shard_log/requests.md
-// describes the protocol.
+// RetryingAsks repeats the asks with `retry_for` that the durable entities of one lane have made. ReplyRun
+// passes it the replies and timers of such asks, and ends the asks. shard_log/requests.md describes the
+// protocol.
 //
 // Each ask has one timer, whose meaning depends on the ask's state:
 //

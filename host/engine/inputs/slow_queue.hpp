@@ -6,7 +6,7 @@
 // flush behind its shard's messages. Nothing is refused. Instead, the lane starts no further batch while the
 // queue is full.
 //
-// One lane (worker thread) owns and uses the object. It allocates only after slow turns.
+// One lane owns and uses the object. It allocates only after slow turns.
 
 #include <cstddef>
 #include <cstdint>

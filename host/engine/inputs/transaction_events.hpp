@@ -1,6 +1,5 @@
 #pragma once
-// This function applies the events of the host's transactional producer to the shards of one lane (worker
-// thread). [lane]
+// This function applies the events of the host's transactional producer to the shards of one lane. [lane]
 
 #include "host/engine/context/lane_context.hpp"
 

@@ -1,7 +1,7 @@
 // DeadLetterRoutes chooses the dead-letter topic for a failed reliable (retransmitted) tell or a failed
 // `on_reply`.
 //
-// It is a plain value that the host derives from the configuration. Each lane (worker thread) has a copy.
+// It is a plain value that the host derives from the configuration. Each lane has a copy.
 #pragma once
 
 #include <map>

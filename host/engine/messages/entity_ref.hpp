@@ -1,7 +1,7 @@
 #pragma once
-// An EntityRef identifies one incarnation of an active entity on its lane (worker thread). An incarnation
-// lasts from one construction of the entity's object to its destruction. The reference is cheaper to look up
-// than the entity's id, and never matches a later incarnation.
+// An EntityRef identifies one incarnation of an active entity on its lane. An incarnation lasts from one
+// construction of the entity's object to its destruction. The reference is cheaper to look up than the
+// entity's id, and never matches a later incarnation.
 
 #include <cstdint>
 #include <string_view>

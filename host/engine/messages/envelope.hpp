@@ -1,7 +1,7 @@
 #pragma once
 // An Envelope is the in-memory form of a message or a reply inside a message batch. It is a fixed-size header
 // followed by the entity id, the body, the traceparent, the request id and the event time. Envelopes travel
-// between lanes (worker threads), and in a cluster they are re-encoded for other hosts.
+// between lanes, and in a cluster they are re-encoded for other hosts.
 //
 // This form never leaves the process, so its layout is not a stable format. Envelopes are 8-byte aligned.
 // String views into an envelope are valid as long as the buffer that contains the envelope.

@@ -1,5 +1,5 @@
 #pragma once
-// An Inbox receives everything that other threads send to a lane (worker thread), and wakes the lane.
+// An Inbox receives everything that other threads send to a lane, and wakes the lane.
 //
 // Any thread may call `put`, but only the lane takes items and sleeps. There are three queues. The queue of
 // message batches is limited in bytes: a full inbox refuses messages, but not replies. The queue of Kafka

@@ -1,6 +1,6 @@
 #pragma once
-// This file provides the machine's clocks, and LaneClock, the interface through which a lane (worker thread)
-// waits and reads the clocks, once per batch. A simulator substitutes its own clocks.
+// This file provides the machine's clocks, and LaneClock, the interface through which a lane waits and reads
+// the clocks, once per batch. A simulator substitutes its own clocks.
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
 // A Message is a tell or an ask from an external caller (not an entity), before it is packed into a batch for
-// the receiving lane (worker thread).
+// the receiving lane.
 
 #include <chrono>
 #include <cstdint>

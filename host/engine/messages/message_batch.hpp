@@ -1,7 +1,7 @@
 #pragma once
-// A MessageBatch holds envelopes (serialized messages) that are addressed to one lane (worker thread). Lanes
-// and other threads send messages in batches, because a whole batch costs the receiving lane only one inbox
-// entry and at most one wake-up.
+// A MessageBatch holds envelopes (serialized messages) that are addressed to one lane. Lanes and other
+// threads send messages in batches, because a whole batch costs the receiving lane only one inbox entry and
+// at most one wake-up.
 //
 // A batch has one owner at a time, and moves between threads.
 

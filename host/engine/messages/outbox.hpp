@@ -3,10 +3,10 @@
 // producer has accepted the records. A turn is one run of an entity's code, such as the handling of one
 // message.
 //
-// One lane (worker thread) owns and uses the object. Records are copied into one reused buffer, so a lane in
-// a steady state does not allocate. Before each turn, the lane saves the outbox's current end as a Mark. If
-// the turn fails, the outbox is rolled back to that mark. The outbox has a size limit, and refuses a record
-// that would exceed the limit.
+// One lane owns and uses the object. Records are copied into one reused buffer, so a lane in a steady state
+// does not allocate. Before each turn, the lane saves the outbox's current end as a Mark. If the turn fails,
+// the outbox is rolled back to that mark. The outbox has a size limit, and refuses a record that would exceed
+// the limit.
 
 #include <cstdint>
 #include <span>

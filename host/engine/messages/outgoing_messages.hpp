@@ -2,10 +2,9 @@
 // OutgoingMessages buffers the messages and replies that entities send, until the current batch of turns has
 // run. A turn is one run of an entity's code, such as the handling of one message.
 //
-// One lane (worker thread) owns and uses the object. Everything is copied into reused buffers. If a turn
-// fails, the buffer is rolled back to the mark that was taken before the turn. A message that would exceed
-// `outgoing_bytes_max` is refused. Replies are always accepted, because the requests that they answer were
-// already limited.
+// One lane owns and uses the object. Everything is copied into reused buffers. If a turn fails, the buffer is
+// rolled back to the mark that was taken before the turn. A message that would exceed `outgoing_bytes_max` is
+// refused. Replies are always accepted, because the requests that they answer were already limited.
 
 #include <cstdint>
 #include <span>

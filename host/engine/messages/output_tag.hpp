@@ -43,8 +43,8 @@ constexpr std::uint64_t origin_number_of(std::uint64_t tag) {
 }
 constexpr std::uint64_t ticket_of(std::uint64_t tag) { return lower_bits(tag, ticket_bits); }
 
-// Returns the tag for a dead letter that is being resent. Such a dead letter belongs to the lane (worker
-// thread) itself, not to one of its shards. `number` is its index among the retried dead letters.
+// Returns the tag for a dead letter that is being resent. Such a dead letter belongs to the lane itself, not
+// to one of its shards. `number` is its index among the retried dead letters.
 constexpr std::uint64_t tag_of_letter_again(std::uint64_t number) { return tag_of(0, sent_again | number); }
 constexpr bool is_letter_again(std::uint64_t tag) {
   return origin_number_of(tag) == 0 && (ticket_of(tag) & sent_again) != 0;

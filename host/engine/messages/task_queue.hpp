@@ -1,7 +1,7 @@
 #pragma once
-// TaskQueue carries commands from other threads to a lane (worker thread). The order is FIFO across all
-// threads, so that, for example, a Kafka source is opened after the shard that it feeds. A moodycamel queue
-// would only preserve each thread's own order.
+// TaskQueue carries commands from other threads to a lane. The order is FIFO across all threads, so that, for
+// example, a Kafka source is opened after the shard that it feeds. A moodycamel queue would only preserve
+// each thread's own order.
 //
 // The queue is lock-free: any thread pushes onto a stack (Treiber, 1986), and the lane takes the whole stack
 // and reverses it.

@@ -1,6 +1,6 @@
 #pragma once
-// TransactionPort is the interface through which lanes (worker threads) hand the emits of exactly-once types
-// to the host's transactional producer. host/transactions implements it, and its README has the protocol.
+// TransactionPort is the interface through which lanes hand the emits of exactly-once types to the host's
+// transactional producer. host/transactions implements it, and its README has the protocol.
 //
 // A shard's *mark* is the sequence number of the last log record whose emits Kafka has committed. No call
 // waits for Kafka. Calls for a stream that was closed are ignored. [lane]

@@ -1,6 +1,6 @@
 #pragma once
-// A WatermarkReport carries the committed watermarks of one shard to the other lanes (worker threads) and
-// hosts. See ../watermarks.md.
+// A WatermarkReport carries the committed watermarks of one shard to the other lanes and hosts. See
+// ../watermarks.md.
 
 #include <cstdint>
 

@@ -1,6 +1,5 @@
 #pragma once
-// AskTable holds the unanswered asks of one lane (worker thread), both from the lane's entities and from
-// external callers.
+// AskTable holds the unanswered asks of one lane, both from the lane's entities and from external callers.
 //
 // Each ask occupies a slot (an entry of the table). Each attempt to send the ask gets a new number, so that a
 // late reply to an earlier attempt matches nothing. The table holds at most `asks_max` asks, and at most

@@ -1,7 +1,7 @@
 #pragma once
-// AskWindow limits how many unanswered asks the entities of a lane (worker thread) may have before the lane
-// stops consuming Kafka records. The backlog of a slow receiver thus stays in Kafka, where the waiting does
-// not count against the asks' timeouts.
+// AskWindow limits how many unanswered asks the entities of a lane may have before the lane stops consuming
+// Kafka records. The backlog of a slow receiver thus stays in Kafka, where the waiting does not count against
+// the asks' timeouts.
 //
 // The window's size adapts to the reply latency, like a delay-based congestion window (Brakmo and Peterson,
 // "TCP Vegas", 1995). The window grows while replies take less than a quarter of the timeout, and shrinks

@@ -1,6 +1,6 @@
 #pragma once
-// AsksAway tracks which other host each ask of one lane (worker thread) is on. When such a host is lost, the
-// asks fail with IN_DOUBT, which means that they may or may not have taken effect.
+// AsksAway tracks which other host each ask of one lane is on. When such a host is lost, the asks fail with
+// IN_DOUBT, which means that they may or may not have taken effect.
 //
 // A lane knows where it has sent its own asks. A lane that forwards another lane's ask sends the asker's lane
 // a notice that names the new host. If the forwarding lane later gives up on that host, it sends a second

@@ -1,6 +1,6 @@
 #pragma once
-// Capacity says whether a lane (worker thread) may start more work. All code that runs entity handlers
-// applies back-pressure by checking it.
+// Capacity says whether a lane may start more work. All code that runs entity handlers applies back-pressure
+// by checking it.
 //
 // Each kind of work has its own condition. As load rises, work that only adds load is stopped before work
 // that others are waiting for, so lanes that wait for one another do not deadlock.

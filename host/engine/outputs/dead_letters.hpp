@@ -1,8 +1,7 @@
 #pragma once
-// DeadLetters reports the Kafka records, messages and turns that have failed on one lane (worker thread). A
-// turn is one run of an entity's code, such as the handling of one message. Each failure is counted, the
-// newest failures are stored for operators, and the first few in each tick (100 ms) are logged. Payloads are
-// never included.
+// DeadLetters reports the Kafka records, messages and turns that have failed on one lane. A turn is one run
+// of an entity's code, such as the handling of one message. Each failure is counted, the newest failures are
+// stored for operators, and the first few in each tick (100 ms) are logged. Payloads are never included.
 //
 // The class does no I/O except logging. Only the owning lane uses the object. [lane]
 

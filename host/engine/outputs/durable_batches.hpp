@@ -2,7 +2,7 @@
 // DurableBatches commits the changes of durable shards in batches (group commit), and releases each shard's
 // outputs after its commit. CommitPacer decides when a shard commits, and HeldOutputs keeps the outputs.
 //
-// One lane (worker thread) owns and uses the object. All calls require that the lane has a log.
+// One lane owns and uses the object. All calls require that the lane has a log.
 
 #include <cstdint>
 

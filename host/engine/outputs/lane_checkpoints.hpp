@@ -1,7 +1,7 @@
 #pragma once
-// These functions write, in small steps, the checkpoints of the durable shards on one lane (worker thread). A
-// checkpoint is a full copy of a shard's state. Some checkpoints are written only so that the log which the
-// lane's shards share can be truncated. See shard_log/checkpoints.md. [lane]
+// These functions write, in small steps, the checkpoints of the durable shards on one lane. A checkpoint is a
+// full copy of a shard's state. Some checkpoints are written only so that the log which the lane's shards
+// share can be truncated. See shard_log/checkpoints.md. [lane]
 
 #include "host/engine/context/lane_context.hpp"
 #include "host/engine/outputs/store_backlog.hpp"

@@ -2,11 +2,11 @@
 // LogRetention chooses a shard that must write a checkpoint (a full copy of its state) so that old log files
 // can be deleted, even if that shard has written nothing new. The class does no I/O.
 //
-// The shards of a lane (worker thread) share the lane's log files, and a file is deleted only when no shard
-// needs it. A shard normally writes a checkpoint after it has appended `checkpoint_bytes`. A quiet shard
-// never gets there, and therefore pins (prevents the deletion of) everything that the other shards write. A
-// checkpoint is forced when the log exceeds four times the total size of the shards' checkpoints, where a
-// small checkpoint counts as a minimum size:
+// The shards of a lane share the lane's log files, and a file is deleted only when no shard needs it. A shard
+// normally writes a checkpoint after it has appended `checkpoint_bytes`. A quiet shard never gets there, and
+// therefore pins (prevents the deletion of) everything that the other shards write. A checkpoint is forced
+// when the log exceeds four times the total size of the shards' checkpoints, where a small checkpoint counts
+// as a minimum size:
 //
 //   retained_limit_bytes = 4 × sum over the shards of max(bytes of its last checkpoint, checkpoint_bytes / 4)
 //

@@ -1,7 +1,7 @@
 #pragma once
-// MessageRouter delivers the outgoing messages of one lane (worker thread) to the destination lanes. It
-// registers asks, and packs the messages into one batch per destination, which takes one entry in the
-// destination's inbox. Only the sending lane, which owns the router, uses it.
+// MessageRouter delivers the outgoing messages of one lane to the destination lanes. It registers asks, and
+// packs the messages into one batch per destination, which takes one entry in the destination's inbox. Only
+// the sending lane, which owns the router, uses it.
 //
 // If a destination's inbox is full, the messages for that destination wait here, and later messages queue
 // behind them to preserve each sender's order. The sending lane then consumes no Kafka records for up to

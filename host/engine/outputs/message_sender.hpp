@@ -1,6 +1,6 @@
 #pragma once
-// MessageSender sends the outgoing messages of one lane (worker thread), tracks the lane's unanswered asks,
-// and notifies the senders of messages that fail. It never runs an entity's code.
+// MessageSender sends the outgoing messages of one lane, tracks the lane's unanswered asks, and notifies the
+// senders of messages that fail. It never runs an entity's code.
 //
 // Only that lane, which owns the object, uses it.
 

@@ -1,8 +1,7 @@
 #pragma once
-// Outflow owns the paths by which the effects of turns leave a lane (worker thread): to Kafka, to other
-// lanes, to the log and to the state store. A turn is one run of an entity's code, such as the handling of
-// one message. Code that runs turns checks `capacity` beforehand and calls `release` afterwards, which sends
-// the buffered outputs.
+// Outflow owns the paths by which the effects of turns leave a lane: to Kafka, to other lanes, to the log and
+// to the state store. A turn is one run of an entity's code, such as the handling of one message. Code that
+// runs turns checks `capacity` beforehand and calls `release` afterwards, which sends the buffered outputs.
 //
 // Only that lane, which owns the object, uses it.
 

@@ -3,8 +3,7 @@
 // whatever waits for it: the OffsetLedger of the consumed partition, or a durable shard.
 //
 // An output that Kafka rejects is kept and retried, if it belongs to a durable shard or to a consumed record.
-// A non-durable shard's rejected emit also blocks that record's partition. One lane (worker thread) owns and
-// uses the object.
+// A non-durable shard's rejected emit also blocks that record's partition. One lane owns and uses the object.
 
 #include <array>
 #include <cstdint>

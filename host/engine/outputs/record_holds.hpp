@@ -2,7 +2,7 @@
 // record is finished only when everything that its turn (the entity's handler) started is safe. Each emitted
 // record, reliable (retransmitted) tell and ask is one "hold": an outstanding output in the partition's
 // OffsetLedger. The output carries a tag that identifies the consumed record. The functions run on the lane
-// (worker thread) that consumed the record. [lane]
+// that consumed the record. [lane]
 #pragma once
 
 #include <cstdint>

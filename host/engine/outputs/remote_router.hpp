@@ -1,7 +1,7 @@
 #pragma once
-// RemoteRouter handles the outgoing messages of one lane (worker thread) that cannot be delivered on this
-// host right now. It sends a message to the shard's home (the host that runs the shard), buffers messages
-// while the shard moves, and notifies askers when a home is lost.
+// RemoteRouter handles the outgoing messages of one lane that cannot be delivered on this host right now. It
+// sends a message to the shard's home (the host that runs the shard), buffers messages while the shard moves,
+// and notifies askers when a home is lost.
 //
 // Each message carries the decision by which it was routed: the number of the coordinator's assignment of the
 // shard to a host. When a shard moves, the sender sends the old home a flush, a marker that the old home

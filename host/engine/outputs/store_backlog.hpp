@@ -7,7 +7,7 @@
 // Recovered states are not written while a replay is under way, unless they fill half of their backlog. The
 // replay then has the CPU to itself, and the store gets only the last of an entity's many states in the log.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstddef>
 #include <cstdint>

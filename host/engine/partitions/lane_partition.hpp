@@ -1,7 +1,7 @@
 #pragma once
-// LanePartition is the state of a Kafka partition that a lane (worker thread) consumes. It changes only
-// through the transitions below, which also publish the partition's counters. It does no I/O: its
-// SourceReader, which owns it, calls the consumer. [lane]
+// LanePartition is the state of a Kafka partition that a lane consumes. It changes only through the
+// transitions below, which also publish the partition's counters. It does no I/O: its SourceReader, which
+// owns it, calls the consumer. [lane]
 
 #include <cstddef>
 #include <cstdint>

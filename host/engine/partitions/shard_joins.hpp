@@ -3,7 +3,7 @@
 // Such a group of partitions is a *join*. They may belong to different sources, and so to different
 // consumers. joins.md says which partitions are waited for, and why that cannot deadlock.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstddef>
 #include <cstdint>

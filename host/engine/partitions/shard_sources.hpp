@@ -1,9 +1,9 @@
 #pragma once
 // ShardSources remembers, in a cluster, which Kafka partitions feed each shard. It stores them as plans: a
-// SourcePlan tells a lane (worker thread) which partitions of one source to consume, and from which offsets.
-// The partitions are consumed whenever the shard is on this host, and their start offsets are determined
-// again each time that the shard arrives. A shard may arrive with a handover: the encoded offsets at which
-// its previous host stopped.
+// SourcePlan tells a lane which partitions of one source to consume, and from which offsets. The partitions
+// are consumed whenever the shard is on this host, and their start offsets are determined again each time
+// that the shard arrives. A shard may arrive with a handover: the encoded offsets at which its previous host
+// stopped.
 //
 // The LaneGroup owns the object and uses it under the LaneGroup's mutex. It holds the plans and one handover
 // for each shard, and does no I/O.

@@ -1,6 +1,6 @@
 #pragma once
-// These structs pass between the SourceController and the lanes (worker threads) that consume a source: the
-// controller's instructions, and the lanes' reports.
+// These structs pass between the SourceController and the lanes that consume a source: the controller's
+// instructions, and the lanes' reports.
 
 #include <chrono>
 #include <cstdint>

@@ -1,8 +1,7 @@
 #pragma once
-// SourceReader consumes one lane's (worker thread's) partitions of a source, which is a set of Kafka topics
-// that feeds an entity type. It owns the Kafka consumer and an OffsetLedger for each partition, and it
-// batches the offset commits. In this file, "record" means a Kafka record, and "log" means a durable shard's
-// log.
+// SourceReader consumes one lane's partitions of a source, which is a set of Kafka topics that feeds an
+// entity type. It owns the Kafka consumer and an OffsetLedger for each partition, and it batches the offset
+// commits. In this file, "record" means a Kafka record, and "log" means a durable shard's log.
 //
 // Only the owning lane uses the reader. Partitions are read round-robin. A partition that has failed, or has
 // reached its limit of in-flight records, is simply not read, so no record is lost. An offset commit covers

@@ -1,7 +1,7 @@
 #pragma once
-// Homes is the view of the cluster that the lanes (worker threads) use to route messages. It has the home of
-// each shard, which is the host that runs the shard, and a link to each other member. A Homes object is
-// immutable once the lanes have it.
+// Homes is the view of the cluster that the lanes use to route messages. It has the home of each shard, which
+// is the host that runs the shard, and a link to each other member. A Homes object is immutable once the
+// lanes have it.
 
 #include <cstddef>
 #include <cstdint>

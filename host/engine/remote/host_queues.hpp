@@ -1,6 +1,6 @@
 #pragma once
-// HostQueues holds the queues in which one lane (worker thread) sends to other hosts, and the flow-control
-// credits that this lane owes to the lanes of those hosts.
+// HostQueues holds the queues in which one lane sends to other hosts, and the flow-control credits that this
+// lane owes to the lanes of those hosts.
 //
 // Messages are sent while the lane has less than `window_bytes` in flight to that host. A credit from the
 // host confirms that its lanes have consumed some of these bytes. The receiver therefore never has to refuse

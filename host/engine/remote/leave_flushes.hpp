@@ -1,8 +1,8 @@
 #pragma once
-// LeaveFlushes tracks, for one lane (worker thread), the protocol by which a host leaves the cluster without
-// losing messages. The leaving host, which may be this one, sends every member a leave flush: a marker that
-// follows all of its messages. Each lane of the receiving host acknowledges the marker once that lane no
-// longer depends on the leaving host.
+// LeaveFlushes tracks, for one lane, the protocol by which a host leaves the cluster without losing messages.
+// The leaving host, which may be this one, sends every member a leave flush: a marker that follows all of its
+// messages. Each lane of the receiving host acknowledges the marker once that lane no longer depends on the
+// leaving host.
 //
 // Only the owning lane uses the object, which does no I/O. Its size is bounded by the number of lanes on
 // `Hosts::hosts_max` hosts.

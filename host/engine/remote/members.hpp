@@ -1,5 +1,5 @@
 #pragma once
-// Members is one lane's (worker thread's) view of the other hosts in the cluster, and of their reachability.
+// Members is one lane's view of the other hosts in the cluster, and of their reachability.
 //
 // Only the owning lane uses the object, which does no I/O. Its size is bounded by `Hosts::hosts_max`.
 

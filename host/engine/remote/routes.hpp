@@ -1,6 +1,6 @@
 #pragma once
-// Routes tells one lane (worker thread) where to send each shard's messages, and buffers the messages while a
-// shard moves to another home (the host that runs the shard).
+// Routes tells one lane where to send each shard's messages, and buffers the messages while a shard moves to
+// another home (the host that runs the shard).
 //
 // To keep its messages in order across a move, the lane "drains" the route. It sends the old home a flush
 // marker, and waits until that host has returned the unprocessed messages and sent a flush ack. The wait is

@@ -15,8 +15,8 @@
 
 namespace shoal::engine {
 
-// Encodes a section: the envelopes that one lane (worker thread) sends to one host in a single transport
-// message. The writer reuses its buffer.
+// Encodes a section: the envelopes that one lane sends to one host in a single transport message. The writer
+// reuses its buffer.
 class SectionWriter {
  public:
   // `hosts` must outlive the writer.

@@ -3,8 +3,8 @@
 // be deleted. This class has the shard's tables write themselves. The shard appends the snapshots of its
 // entities between `begin` and `try_end`.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
-// checkpoints.md describes the rules.
+// An instance is owned by the shard's journal and used only on the shard's lane. checkpoints.md describes the
+// rules.
 
 #include <algorithm>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
-// CommitPacer decides when the durable shards of one lane (worker thread) submit their log records. A shard
-// commits when somebody is waiting, and only as soon as they need it; see pacing.md.
+// CommitPacer decides when the durable shards of one lane submit their log records. A shard commits when
+// somebody is waiting, and only as soon as they need it; see pacing.md.
 //
 // A log that commits all its shards together is not paced.
 //

@@ -4,7 +4,7 @@
 // handled, and these do not run again after a crash. A dead letter is therefore written in the log record
 // that marks its message as handled, or in an earlier one, so that a crash cannot lose it.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstdint>
 #include <functional>

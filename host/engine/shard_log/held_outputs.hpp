@@ -2,10 +2,10 @@
 // HeldOutputs holds back the outputs of durable shards until the changes that caused them are committed to
 // the shards' logs. The consumed Kafka records do not count as finished until then either.
 //
-// One lane (worker thread) owns and uses the object, which needs no clock and no I/O. Each turn (the handling
-// of one message) adds its outputs to the open batch. A batch consists of parts, and a part is the output of
-// consecutive turns of one shard. `seal` closes the batch, and moves each part to its shard's queue. A shard
-// releases its parts in order, and does not wait for any other shard.
+// One lane owns and uses the object, which needs no clock and no I/O. Each turn (the handling of one message)
+// adds its outputs to the open batch. A batch consists of parts, and a part is the output of consecutive
+// turns of one shard. `seal` closes the batch, and moves each part to its shard's queue. A shard releases its
+// parts in order, and does not wait for any other shard.
 
 #include <cstdint>
 #include <functional>

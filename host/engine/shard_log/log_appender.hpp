@@ -1,8 +1,8 @@
 #pragma once
-// LogAppender appends a shard's log records to the log of the shard's lane (worker thread); no other code
-// does. It counts the appended bytes, which decide when a checkpoint (a full copy of the shard's state) is
-// due. It also tracks the newest format version of the states and events in the log, and shows each new log
-// record to the shard's LastChanges.
+// LogAppender appends a shard's log records to the log of the shard's lane; no other code does. It counts the
+// appended bytes, which decide when a checkpoint (a full copy of the shard's state) is due. It also tracks
+// the newest format version of the states and events in the log, and shows each new log record to the shard's
+// LastChanges.
 //
 // An instance is owned by the shard's journal and used only on that lane.
 

@@ -7,7 +7,7 @@
 // of the clocks in ClockReading.
 //
 // The class reads no clock; the caller passes the time. An instance is owned by the shard's journal and used
-// only on the shard's lane (worker thread). The phases are:
+// only on the shard's lane. The phases are:
 //
 //   lost ─► claiming ─► recovering ─► open ─► closing ─► closed
 //     └─► given_up          `revoke` leads from each phase back to lost

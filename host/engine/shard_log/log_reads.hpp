@@ -1,7 +1,7 @@
 #pragma once
-// LogReads tracks the reads that a lane (worker thread) has requested from the logs of its open shards. A
-// read is either a reload, which restores entities after their handlers have failed, or a history read, which
-// shows one entity's log records. [lane]
+// LogReads tracks the reads that a lane has requested from the logs of its open shards. A read is either a
+// reload, which restores entities after their handlers have failed, or a history read, which shows one
+// entity's log records. [lane]
 //
 // A log serves a shard's reads in order, so incoming data belongs to the shard's oldest unfinished read. A
 // lane has at most `histories_max` history reads in progress, and a shard has at most one reload.

@@ -4,9 +4,9 @@
 // and offsets) of consumed Kafka records, emitted Kafka records, tells, asks, answers, rows, reminders
 // and erasures. A Recorder adds the events or states.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Emitted
-// records are not copied. They stay in the open batch of HeldOutputs, so the log record has to be appended
-// before that batch is sealed.
+// An instance is owned by the shard's journal and used only on the shard's lane. Emitted records are not
+// copied. They stay in the open batch of HeldOutputs, so the log record has to be appended before that batch
+// is sealed.
 
 #include <cstddef>
 #include <cstdint>

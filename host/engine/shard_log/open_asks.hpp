@@ -2,9 +2,9 @@
 // log record of the turn (the handling of one message) that makes the ask, until the log record of the turn
 // that runs its `on_reply`. requests.md describes the protocol.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). The lane's
-// AskTable does the waiting for replies. This class holds what must be in the log so that the shard's next
-// owner can resume the waiting.
+// An instance is owned by the shard's journal and used only on the shard's lane. The lane's AskTable does the
+// waiting for replies. This class holds what must be in the log so that the shard's next owner can resume the
+// waiting.
 #pragma once
 
 #include <cstddef>

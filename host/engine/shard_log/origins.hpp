@@ -2,9 +2,9 @@
 // Origins maps an origin number to the source partition or durable shard that caused an output. Each record
 // that is produced to Kafka carries this number in a tag, which comes back in the delivery report.
 //
-// One lane (worker thread) owns and uses the object, which does no I/O. A removed origin may still have
-// outputs in flight, and their delivery reports must not be credited to another origin. Numbers are therefore
-// reused round-robin, as late as possible.
+// One lane owns and uses the object, which does no I/O. A removed origin may still have outputs in flight,
+// and their delivery reports must not be credited to another origin. Numbers are therefore reused
+// round-robin, as late as possible.
 
 #include <cstddef>
 #include <cstdint>

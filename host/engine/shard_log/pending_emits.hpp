@@ -2,9 +2,9 @@
 // PendingEmits tracks the emits (records for Kafka output topics) that are in a shard's log but that Kafka
 // has not acknowledged. Such an emit is in flight, was found during recovery, or was rejected by Kafka.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). The emits of
-// one log record share a number, the ticket. Each emit is sent with a tag that contains the ticket, and the
-// tag comes back in the delivery report.
+// An instance is owned by the shard's journal and used only on the shard's lane. The emits of one log record
+// share a number, the ticket. Each emit is sent with a tag that contains the ticket, and the tag comes back
+// in the delivery report.
 
 #include <cstdint>
 #include <map>

@@ -8,7 +8,7 @@
 // - logged: the position is in the log.
 //
 // The class reads no clock; the caller passes the time. An instance is owned by the shard's journal and used
-// only on the shard's lane (worker thread).
+// only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

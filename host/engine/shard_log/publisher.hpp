@@ -3,7 +3,7 @@
 // the entity's new state, to a sink. These are ordinary emits of the turn, so they are committed to the log
 // with the change that they describe, and have the delivery guarantee of the type's other outputs.
 //
-// It is owned by the shard's journal, and used only on the shard's lane (worker thread).
+// It is owned by the shard's journal, and used only on the shard's lane.
 
 #include <cstdint>
 #include <span>

@@ -3,7 +3,7 @@
 // log records. EventRecorder appends a turn's events at once. StateRecorder stages the entity's new state: it
 // buffers the state in memory, so that many turns share one log record.
 //
-// A recorder is owned by the shard's journal and used only on the shard's lane (worker thread).
+// A recorder is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstdint>
 #include <optional>

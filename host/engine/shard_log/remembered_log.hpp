@@ -3,7 +3,7 @@
 // the shard's log. A log record with an entity's events or state implies that the entity is running. All
 // other starts of entities, and all stops, get log records of their own.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

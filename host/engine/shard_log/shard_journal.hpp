@@ -3,10 +3,10 @@
 // coordinates the steps that involve several components: claiming (taking ownership of) the log, recovery, a
 // turn (the handling of one message), the end of a batch of turns, and closing.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). The outputs of the
-// shard's turns go to the lane's HeldOutputs, and are released when the turns' log records are committed. The
-// log's owner has a lease, during which no other owner may reply. While the lease is valid, turns that
-// changed nothing are answered without a write.
+// An instance is owned by the shard and used only on the shard's lane. The outputs of the shard's turns go to
+// the lane's HeldOutputs, and are released when the turns' log records are committed. The log's owner has a
+// lease, during which no other owner may reply. While the lease is valid, turns that changed nothing are
+// answered without a write.
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // ShardLetters numbers a shard's dead letters, deduplicates their replays, and supplies both for the shard's
 // log. letters.md describes the protocol.
 //
-// An instance is owned by the shard's ShardRequests and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's ShardRequests and used only on the shard's lane.
 
 #include <cstdint>
 #include <optional>

@@ -3,8 +3,8 @@
 // protocol.
 //
 // An instance is owned by the shard's journal, or by the shard itself if there is no journal, and is used
-// only on the shard's lane (worker thread). In a shard with a log, if a turn (the handling of one request)
-// has an effect, the request's outcome is stored in that turn's log record.
+// only on the shard's lane. In a shard with a log, if a turn (the handling of one request) has an effect, the
+// request's outcome is stored in that turn's log record.
 #pragma once
 
 #include <array>

@@ -4,8 +4,8 @@
 // shard without a log can send reliable tells, but cannot receive them.
 //
 // An instance is owned by the shard's journal, or by the shard itself if there is no journal, and is used
-// only on the shard's lane (worker thread). A tell is first sent with the other outputs of its turn (the
-// handling of one message). The copy that this class keeps is for retransmissions.
+// only on the shard's lane. A tell is first sent with the other outputs of its turn (the handling of one
+// message). The copy that this class keeps is for retransmissions.
 
 #include <cstdint>
 #include <span>

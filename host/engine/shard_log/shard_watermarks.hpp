@@ -3,7 +3,7 @@
 // effect in the shard when they are appended, so they precede the alarms that they fire. Other shards may
 // learn them only after the commit.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstdint>
 

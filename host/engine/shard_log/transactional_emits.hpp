@@ -3,8 +3,8 @@
 // the emits of committed log records to the host's transactional producer, keeps them until Kafka has
 // committed them, and maintains the log's `producer` record, which tells the next owner whom to fence.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). For a type
-// with at-least-once output, it only carries an existing `producer` record over into checkpoints.
+// An instance is owned by the shard's journal and used only on the shard's lane. For a type with
+// at-least-once output, it only carries an existing `producer` record over into checkpoints.
 
 #include <atomic>
 #include <cstddef>

@@ -3,9 +3,9 @@
 // It learns that from the shard's log records alone, in the same way when they are appended and when they are
 // replayed, so a restart or a move alters no time. host/features/expiry/README.md describes the design.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
-// costs its id, as one allocation, and 28 to 41 bytes. Only `clear` takes time in proportion to the number of
-// entities. All times are Unix times.
+// An instance is owned by the shard's journal and used only on the shard's lane. An entity costs its id, as
+// one allocation, and 28 to 41 bytes. Only `clear` takes time in proportion to the number of entities. All
+// times are Unix times.
 
 #include <cstddef>
 #include <cstdint>

@@ -3,7 +3,7 @@
 // discarded). Nothing in it expires. It stores ranges of numbers, so its size depends on the gaps between
 // settled letters, and not on their count.
 //
-// The object does no I/O. It is owned by the shard and used only on the shard's lane (worker thread).
+// The object does no I/O. It is owned by the shard and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

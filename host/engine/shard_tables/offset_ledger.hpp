@@ -4,8 +4,8 @@
 //
 // A record is finished when an entity has handled it (its turn has ended) and the outputs of that turn are
 // acknowledged. The committable offset covers only the contiguous prefix of finished records. Offsets arrive
-// in ascending order and may have gaps, because of compaction or transactions. One lane (worker thread) owns
-// and uses the object, which needs no clock and no I/O.
+// in ascending order and may have gaps, because of compaction or transactions. One lane owns and uses the
+// object, which needs no clock and no I/O.
 
 #include <cstdint>
 #include <optional>

@@ -3,10 +3,10 @@
 // and tracks which of these entities have yet to be started. The class does no I/O: its callers report which
 // entities the log remembers, and which entities are running.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
-// costs the bytes of its id, 2 bytes of header and 10 to 23 bytes of hash table. Ids that were removed, or
-// moved to the end, can double the cost of the ids until they are compacted, which is done a page at a time.
-// The only limit is 4 GiB of ids per shard.
+// An instance is owned by the shard's journal and used only on the shard's lane. An entity costs the bytes of
+// its id, 2 bytes of header and 10 to 23 bytes of hash table. Ids that were removed, or moved to the end, can
+// double the cost of the ids until they are compacted, which is done a page at a time. The only limit is 4
+// GiB of ids per shard.
 
 #include <cstddef>
 #include <cstdint>

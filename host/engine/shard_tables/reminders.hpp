@@ -3,8 +3,8 @@
 // memory, ordered by their wall-clock due times. The class does no I/O: the content follows the shard's log,
 // and the shard polls for reminders that are due.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Each
-// reminder is a row whose value begins with its schedule, and has one item in an index by time.
+// An instance is owned by the shard's journal and used only on the shard's lane. Each reminder is a row whose
+// value begins with its schedule, and has one item in an index by time.
 //
 // An entity's alarm is a reminder without a name or content, whose clock is the watermark (see alarms.md).
 

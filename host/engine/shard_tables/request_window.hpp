@@ -1,10 +1,10 @@
 // RequestWindow stores the outcomes of one shard's recent requests, so that a duplicate request gets the
 // original answer instead of a second turn (a second run of the entity's handler).
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). Times are steady-clock
-// milliseconds. An entry is never evicted before its retention has expired. Instead, all RequestWindows of an
-// entity type share a byte budget, and the shards reject new request keys while the budget is exceeded. They
-// reject those of an access token earlier, so that one token cannot use up the budget.
+// An instance is owned by the shard and used only on the shard's lane. Times are steady-clock milliseconds.
+// An entry is never evicted before its retention has expired. Instead, all RequestWindows of an entity type
+// share a byte budget, and the shards reject new request keys while the budget is exceeded. They reject those
+// of an access token earlier, so that one token cannot use up the budget.
 #pragma once
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // they are in memory. A shard has one for its entities' rows, and one inside Reminders. The class does no
 // I/O: the content follows the shard's log. rows.md has the design.
 //
-// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

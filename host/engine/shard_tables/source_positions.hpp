@@ -5,7 +5,7 @@
 // For each partition, all offsets below `low` have finished. Higher offsets that the log covers are listed
 // individually, and `low` advances over them when there is no gap. The last Kafka record's timestamp and
 // checksum are stored too, to detect a recreated topic. The object does no I/O. It is owned by the shard and
-// used only on the shard's lane (worker thread).
+// used only on the shard's lane.
 
 #include <algorithm>
 #include <cstddef>

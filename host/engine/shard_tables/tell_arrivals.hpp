@@ -6,7 +6,7 @@
 // SourcePositions tracks the tells that are already in the log, and treats each sender like a Kafka
 // partition. This class tracks the tells that were accepted since recovery, which have run or are waiting for
 // their entity. Its size is bounded by the number of sending shards. The object does no I/O. It is owned by
-// the shard and used only on the shard's lane (worker thread).
+// the shard and used only on the shard's lane.
 
 #include <cstdint>
 #include <map>

@@ -4,8 +4,8 @@
 // The tells are stored in one reused buffer, in the encoding of the log. Any run of them can therefore be
 // logged as it is, and a queue in a steady state does not allocate. TellWindows limits the queue's size.
 //
-// The object does no I/O. It is owned by the sending shard and used only on that shard's lane (worker
-// thread). String views that point into the queue are valid until the queue changes.
+// The object does no I/O. It is owned by the sending shard and used only on that shard's lane. String views
+// that point into the queue are valid until the queue changes.
 
 #include <cstddef>
 #include <cstdint>

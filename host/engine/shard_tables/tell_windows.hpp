@@ -7,7 +7,7 @@
 // windows also cause back-pressure; tells.md explains the three thresholds.
 //
 // The class reads no clock; the caller passes the time. An instance is owned by the shard and used only on
-// the shard's lane (worker thread).
+// the shard's lane.
 
 #include <algorithm>
 #include <cstddef>

@@ -6,7 +6,7 @@
 // Consecutive offsets are stored as one run (a range). Each Kafka record is added together with an offset
 // below which its partition has finished, and the runs below that offset are dropped. Hours of Kafka records
 // therefore take only a few runs. The object does no I/O. It is owned by the shard's journal and used only on
-// the shard's lane (worker thread).
+// the shard's lane.
 
 #include <cstddef>
 #include <vector>

@@ -1,6 +1,6 @@
 #pragma once
-// ClosingShards closes shards while their lane (worker thread) keeps running. Each shard goes through the
-// steps of CloseStep, in time slices between the lane's other work.
+// ClosingShards closes shards while their lane keeps running. Each shard goes through the steps of CloseStep,
+// in time slices between the lane's other work.
 //
 // Only that lane, which owns the object, uses it.
 

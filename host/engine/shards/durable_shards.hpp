@@ -1,7 +1,7 @@
 #pragma once
-// DurableShards manages the logs of the durable shards on one lane (worker thread). It claims (takes
-// ownership of), replays and releases each log, and handles the callbacks of the log and of the state store.
-// See shard_log/README.md.
+// DurableShards manages the logs of the durable shards on one lane. It claims (takes ownership of), replays
+// and releases each log, and handles the callbacks of the log and of the state store. See
+// shard_log/README.md.
 //
 // Only that lane, which owns the object, uses it.
 

@@ -1,7 +1,7 @@
 #pragma once
-// This function publishes, for each durable shard of a lane (worker thread), how long the shard has waited
-// for the journal or for Kafka records without any progress. In a cluster, a shard that waits too long moves
-// to another host. Back-pressure from receivers and sinks does not count.
+// This function publishes, for each durable shard of a lane, how long the shard has waited for the journal or
+// for Kafka records without any progress. In a cluster, a shard that waits too long moves to another host.
+// Back-pressure from receivers and sinks does not count.
 //
 // Waits are counted in the lane's periodic ticks (100 ms). A lane does not tick while it runs a handler, so
 // time spent in slow handlers is not blamed on the journal.

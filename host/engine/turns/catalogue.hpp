@@ -1,8 +1,7 @@
 #pragma once
 // Catalogue lists all known entity types, whether or not their module is loaded on this host. It has what a
 // sender needs: the names of types and messages, and the mapping from entity ids to shards. The host's
-// catalogue is in its TypeDirectory. Each lane (worker thread) has a copy, which the lane reads without a
-// lock.
+// catalogue is in its TypeDirectory. Each lane has a copy, which the lane reads without a lock.
 
 #include <functional>
 #include <memory>

@@ -63,7 +63,7 @@ struct Hang {
 void crash_on_hang(const TurnWatch& watch, const Hang& hang);
 
 // While this object exists, a crash report names the calling thread's turn, even after a stack overflow. It
-// is created on a lane (worker thread) or on a pool thread of a blocking type.
+// is created on a lane or on a pool thread of a blocking type.
 class CrashWitness {
  public:
   // `watch` must outlive this object.

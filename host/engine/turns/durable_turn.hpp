@@ -3,8 +3,8 @@
 // rows and reminders, and the ids of emits (output records for Kafka). A turn is one run of an entity's code,
 // such as the handling of one message.
 //
-// Each lane (worker thread) reuses one DurableTurn for all turns. The running shard attaches it to the lane's
-// `Turn`, the context object for calls into entities. A reminder is a timer that is stored in the log.
+// Each lane reuses one DurableTurn for all turns. The running shard attaches it to the lane's `Turn`, the
+// context object for calls into entities. A reminder is a timer that is stored in the log.
 
 #include <cstdint>
 #include <span>

@@ -1,6 +1,6 @@
 #pragma once
-// EntityWatches holds the entities of one lane (worker thread) that operators are watching, each with its
-// latest turns. watches.md has the design and the bounds. [lane]
+// EntityWatches holds the entities of one lane that operators are watching, each with its latest turns.
+// watches.md has the design and the bounds. [lane]
 
 #include <cstddef>
 #include <cstdint>

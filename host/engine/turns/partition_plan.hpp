@@ -1,6 +1,5 @@
 #pragma once
-// A PartitionPlan tells a lane (worker thread) how to consume one Kafka partition. The SourceController
-// creates the plans.
+// A PartitionPlan tells a lane how to consume one Kafka partition. The SourceController creates the plans.
 
 #include <memory>
 #include <optional>

@@ -1,5 +1,5 @@
 #pragma once
-// Placement maps an entity id to its shard, and a shard to its lane (worker thread).
+// Placement maps an entity id to its shard, and a shard to its lane.
 //
 // An id must map to the same partition that the topic's producers choose, but producers may use any of
 // several partitioners (called "ways" here). While more than one partitioner is consistent with the ids seen

@@ -1,6 +1,6 @@
 #pragma once
 // A ReplayedLetter presents a dead letter to its entity as the Kafka record, tell or reply that it once was.
-// The lane (worker thread) that replays the letter shares it with the entity's queue.
+// The lane that replays the letter shares it with the entity's queue.
 
 #include <cstdint>
 #include <functional>

@@ -2,11 +2,11 @@
 // A turn is one call into an entity's code (its behaviour) through the module ABI. The class Turn is the
 // reusable context for such calls: it holds the current call's arguments and the effects that it requests.
 //
-// Each lane (worker thread) reuses one Turn for every call. Effects are buffered: emitted Kafka records in
-// the lane's Outbox, messages and replies in the lane's OutgoingMessages, and changes to the entity itself in
-// `changes()`. If a turn fails, both buffers are rolled back to where the turn began. ABI calls that this
-// version does not support return SHOAL_STATUS_UNSUPPORTED, and calls in the wrong phase return
-// SHOAL_STATUS_WRONG_PHASE (see abi/phases.h).
+// Each lane reuses one Turn for every call. Effects are buffered: emitted Kafka records in the lane's Outbox,
+// messages and replies in the lane's OutgoingMessages, and changes to the entity itself in `changes()`. If a
+// turn fails, both buffers are rolled back to where the turn began. ABI calls that this version does not
+// support return SHOAL_STATUS_UNSUPPORTED, and calls in the wrong phase return SHOAL_STATUS_WRONG_PHASE (see
+// abi/phases.h).
 
 #include <cstdint>
 #include <memory>

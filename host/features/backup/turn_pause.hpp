@@ -1,7 +1,7 @@
 #pragma once
-// TurnPause stops all lanes (worker threads) of this host for a moment, so that an export of the journal
-// finds an instant at which no log grows. A pause always ends by itself. To the rest of the host and to the
-// cluster, it looks like a lane that the kernel has not scheduled. [any-thread]
+// TurnPause stops all lanes of this host for a moment, so that an export of the journal finds an instant at
+// which no log grows. A pause always ends by itself. To the rest of the host and to the cluster, it looks
+// like a lane that the kernel has not scheduled. [any-thread]
 
 #include <chrono>
 #include <memory>

@@ -1,9 +1,9 @@
 #pragma once
 // ForeignTypes lets this host send messages to entity types whose modules this host has not loaded. It
 // fetches each such type's message list from a member that runs the type, and registers the type with the
-// lanes (worker threads). It fetches the list again whenever another version of the module is deployed, and
-// whenever other members run the type, because they may have been restarted with another version. This object
-// must outlive the calls between members.
+// lanes. It fetches the list again whenever another version of the module is deployed, and whenever other
+// members run the type, because they may have been restarted with another version. This object must outlive
+// the calls between members.
 
 #include <chrono>
 #include <cstddef>

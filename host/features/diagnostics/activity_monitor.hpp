@@ -1,8 +1,8 @@
 #pragma once
 // ActivityMonitor supplies this host's part of the cluster's overview. It reads the host's counters once in
 // each period of the history, and up to once a second while somebody is watching. It also notes moves and
-// deployments for the timeline. It never waits for a lane (worker thread), so a stuck lane does not hide the
-// host. [any-thread]
+// deployments for the timeline. It never waits for a lane, so a stuck lane does not hide the host.
+// [any-thread]
 
 #include <cstdint>
 #include <memory>

@@ -3,7 +3,7 @@
 // subject, and those of its health issues that affect the subject. The route merges the parts of all members.
 //
 // The answer is built from counters and snapshots. Only the question whether an entity is parked goes to a
-// lane (worker thread), and it is left open if the lane does not reply in time. [any-thread]
+// lane, and it is left open if the lane does not reply in time. [any-thread]
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
-// LagMonitor watches the lag of all partitions, and what the lanes (worker threads) and the pools of blocking
-// types spend their time on. It reads only counters and TurnWatches, so it also works while a lane hangs.
+// LagMonitor watches the lag of all partitions, and what the lanes and the pools of blocking types spend
+// their time on. It reads only counters and TurnWatches, so it also works while a lane hangs.
 //
 // `poll` runs on the control thread. Any thread may call the other functions.
 

@@ -2,9 +2,8 @@
 // These functions register the operations that read entities, both active and passivated, without activating
 // any. In a cluster, the router has forwarded a request for one entity to that entity's home.
 //
-// A lane (worker thread) knows its active entities and the passivated states that are still in memory. A lane
-// must not wait for the disk, so the remaining states are read from the state store on the control thread.
-// [control]
+// A lane knows its active entities and the passivated states that are still in memory. A lane must not wait
+// for the disk, so the remaining states are read from the state store on the control thread. [control]
 
 #include "host/services/host_parts.hpp"
 

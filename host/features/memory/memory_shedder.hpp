@@ -1,7 +1,7 @@
 #pragma once
 // MemoryShedder monitors the process's memory and, under pressure, sheds (passivates) the longest idle
-// entities across all lanes (worker threads). Usage is the resident memory, minus the memory of ended
-// entities that the lanes can reuse.
+// entities across all lanes. Usage is the resident memory, minus the memory of ended entities that the lanes
+// can reuse.
 //
 // In one round the shedder measures the usage, has the lanes count their idle entities, selects the longest
 // idle entities, and has the lanes passivate them. The next round starts at least a second later. Without

@@ -1,7 +1,7 @@
 #pragma once
 // Sampler copies entities of this host's shards, and their latest records, into a Sample. It activates no
-// entity, and each task that it gives a lane (worker thread) copies one entity. It blocks on the lanes, the
-// state store and Kafka. [rehearsal]
+// entity, and each task that it gives a lane copies one entity. It blocks on the lanes, the state store and
+// Kafka. [rehearsal]
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,6 @@
 #pragma once
 // reset_pipeline carries out one step of a pipeline's reset (see host/features/repair/resetting.md) for the
-// shards that are open on this host. It blocks while it waits for the lanes (worker threads). [the seek
-// thread]
+// shards that are open on this host. It blocks while it waits for the lanes. [the seek thread]
 
 #include <atomic>
 

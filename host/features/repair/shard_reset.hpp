@@ -1,7 +1,7 @@
 #pragma once
 // These functions carry out the steps that a seek and the reset of a pipeline have in common. They block
-// while they wait for the lanes (worker threads) and the state store, and fail with unavailable once
-// `is_stopping` is true. [the seek thread]
+// while they wait for the lanes and the state store, and fail with unavailable once `is_stopping` is true.
+// [the seek thread]
 
 #include <atomic>
 #include <chrono>

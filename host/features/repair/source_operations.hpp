@@ -2,8 +2,8 @@
 // SourceOperations implements this host's part of the commands `shoal source`.
 //
 // In a cluster, the coordinator's table says which sources are paused. A standalone host keeps their names in
-// a file. A seek waits for Kafka and for the lanes (worker threads), possibly for minutes, so each one runs
-// on a thread of its own, one at a time.
+// a file. A seek waits for Kafka and for the lanes, possibly for minutes, so each one runs on a thread of its
+// own, one at a time.
 
 #include <atomic>
 #include <functional>

@@ -4,7 +4,7 @@
 // entities that they feed, unless their type is timed. A seek that has failed halfway can simply be repeated,
 // because the source stays paused.
 //
-// It blocks while it waits for Kafka, the state store and the lanes (worker threads). [a thread of its own]
+// It blocks while it waits for Kafka, the state store and the lanes. [a thread of its own]
 
 #include <atomic>
 #include <cstdint>

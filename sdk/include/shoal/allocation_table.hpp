@@ -3,7 +3,7 @@
 // A shard's home is the member that it is assigned to. `move` reassigns a shard and updates the members'
 // totals in constant time. All objects and views are valid only during the call to `plan`. [strategy]
 //
-// Work is lane (worker thread) time in microseconds per second, averaged over five minutes: 1,000,000 is one
+// Work is lane time in microseconds per second, averaged over five minutes: 1,000,000 is one
 // fully busy lane.
 
 #include <algorithm>

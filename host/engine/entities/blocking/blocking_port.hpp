@@ -1,7 +1,7 @@
 #pragma once
-// BlockingPort connects one lane (worker thread) to the thread pool of one blocking entity type. It tracks
-// the entities that wait for a pool thread, the turns in flight, and the queued bytes. A turn is one run of
-// an entity's code, such as the handling of one message.
+// BlockingPort connects one lane to the thread pool of one blocking entity type. It tracks the entities that
+// wait for a pool thread, the turns in flight, and the queued bytes. A turn is one run of an entity's code,
+// such as the handling of one message.
 //
 // The lane owns and uses the port. At most BlockingPool::turns_max turns are in flight. Queued messages are
 // limited by the entities' mailboxes, not here.

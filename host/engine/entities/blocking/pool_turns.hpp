@@ -4,7 +4,7 @@
 // entity's next turn for the pool, and applies the result when the turn comes back. An entity has at most one
 // turn in flight. A blocking type is never durable.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <string_view>
 

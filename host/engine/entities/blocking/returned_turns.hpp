@@ -1,6 +1,6 @@
 #pragma once
 // ReturnedTurns is the queue through which the thread pools of blocking entity types return completed turns
-// (handler calls) to one lane (worker thread).
+// (handler calls) to one lane.
 //
 // The lane owns the queue. A pool thread adds a turn and wakes the lane, which then takes the turn. The queue
 // never holds more turns than the lane has submitted.

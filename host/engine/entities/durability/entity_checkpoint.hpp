@@ -3,7 +3,7 @@
 // shard's log. It appends a snapshot of each entity, a few at a time. Active entities are written before
 // passivated entities, so that an entity that is passivated meanwhile is not missed.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

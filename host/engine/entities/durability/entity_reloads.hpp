@@ -4,8 +4,8 @@
 //
 //   add ─► is_due ─► start ─► (the log is read) ─► finish
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). An entity that fails
-// during a reload waits for the next reload.
+// An instance is owned by the shard and used only on the shard's lane. An entity that fails during a reload
+// waits for the next reload.
 
 #include <cstdint>
 #include <functional>

@@ -2,7 +2,7 @@
 // EntitySnapshots serializes the objects of durable entities, for passivation and for checkpoints in the log,
 // and loads serialized states into new objects. It neither constructs nor destroys objects.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

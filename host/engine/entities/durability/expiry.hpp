@@ -2,7 +2,7 @@
 // Expiry erases the entities of a durable shard that have not changed for `erase_after`. It runs no turn, and
 // loads no state. host/features/expiry/README.md describes the design.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

@@ -4,8 +4,8 @@
 //
 //   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). An entity that cannot
-// apply its log records becomes unreadable (see UnrecoveredEntities).
+// An instance is owned by the shard and used only on the shard's lane. An entity that cannot apply its log
+// records becomes unreadable (see UnrecoveredEntities).
 
 #include <cstdint>
 #include <deque>

@@ -2,7 +2,7 @@
 // EntityEdits applies an operator's changes of states and rows between the turns of a shard's entities.
 // README.md has the rules.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <functional>
 #include <list>

@@ -13,7 +13,7 @@
 // problem.
 //
 // The class is pure: the caller passes the steady clock's time. It is owned by the shard, and used only on
-// the shard's lane (worker thread).
+// the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

@@ -12,9 +12,9 @@
 // counted, and are instead stopped, or restarted after `backoff_max_ms`. A parked entity is never forgotten,
 // because it would silently receive messages again.
 //
-// There is one object per entity type and lane (worker thread). The caller passes times (steady-clock
-// milliseconds) and random numbers. Successful turns pay almost nothing: `is_parked` costs one comparison
-// while no entity is parked.
+// There is one object per entity type and lane. The caller passes times (steady-clock milliseconds) and
+// random numbers. Successful turns pay almost nothing: `is_parked` costs one comparison while no entity is
+// parked.
 
 #include <cstdint>
 #include <functional>

@@ -2,7 +2,7 @@
 // InputSkips finds the input that a shard's entities retry or have stashed, and skips it for an operator (see
 // ../skipping.md). Skipped input is only marked. It then leaves its mailbox like any other that is rejected.
 //
-// An instance is a temporary view of its shard, and is used only on the shard's lane (worker thread).
+// An instance is a temporary view of its shard, and is used only on the shard's lane.
 
 #include <cstddef>
 #include <cstdint>

@@ -3,8 +3,7 @@
 // exponential back-off. The turn either has thrown `shoal::Retry`, or could not start because the entity's
 // state cannot be read. Nothing else runs at the entity until that turn has ended. retries.md has the rules.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It never runs an
-// entity's code.
+// An instance is owned by the shard and used only on the shard's lane. It never runs an entity's code.
 
 #include <cstdint>
 

@@ -3,7 +3,7 @@
 // input of such an unreadable entity waits until another version of the module is loaded. While its state
 // exists only in the log, the shard writes no checkpoint, because a checkpoint lets the older log be deleted.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstdint>
 #include <string>

@@ -2,7 +2,7 @@
 // EntityActivity tracks how recently and how often a shard's entities received messages, in order to choose
 // the entities to passivate. It covers the entities that are in memory and are not stopping.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstdint>
 #include <memory>

@@ -4,8 +4,8 @@
 // write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
 // store, and for a replicated type, the states stay in memory.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
-// and bytes, not with entity objects.
+// An instance is owned by the shard and used only on the shard's lane. It deals only with ids and bytes, not
+// with entity objects.
 
 #include <algorithm>
 #include <cstddef>

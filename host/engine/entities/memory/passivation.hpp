@@ -2,8 +2,8 @@
 // Passivation removes entities from memory because they are idle, because their shard has too many active
 // entities, or because the process is short of memory. An entity with queued messages is not passivated.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It is never called
-// while an entity's handler is running.
+// An instance is owned by the shard and used only on the shard's lane. It is never called while an entity's
+// handler is running.
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
-// Shedding relieves memory pressure by passivating entities of one lane (worker thread). It has two commands:
-// `count` takes a census of the entities' idle times, and `shed` passivates the entities that were chosen
-// from the census. Both commands run in bounded steps, so that they do not stall the lane.
+// Shedding relieves memory pressure by passivating entities of one lane. It has two commands: `count` takes a
+// census of the entities' idle times, and `shed` passivates the entities that were chosen from the census.
+// Both commands run in bounded steps, so that they do not stall the lane.
 //
 // The lane owns and uses the object. A new command replaces the command in progress, whose `done` callback is
 // then never called.

@@ -8,10 +8,10 @@
 // Without a store, the states stay in memory. States of active entities may pass through this class too. An
 // erased entity's state is replaced by a tombstone, a state with revision 0, which deletes it from the store.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
-// unwritten states, which the lane limits by watching its backlogs, and 15 to 35 bytes for each entity in the
-// store. An unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes.
-// Only `clear`, `ids` and `for_each` take time in proportion to the number of states.
+// An instance is owned by the shard and used only on the shard's lane. It uses memory for the unwritten
+// states, which the lane limits by watching its backlogs, and 15 to 35 bytes for each entity in the store. An
+// unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes. Only
+// `clear`, `ids` and `for_each` take time in proportion to the number of states.
 
 #include <cstddef>
 #include <cstdint>

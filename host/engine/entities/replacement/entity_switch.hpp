@@ -4,10 +4,10 @@
 // Timers, queued messages, reminders and open asks belong to the entity rather than to its object, so a
 // switch does not affect them.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It is used only while
-// the type has two generations. The Turn that the caller passes is not changed, because constructors run in a
-// separate Turn. A function that returns an entity may have moved the entity in memory, which invalidates the
-// reference that was passed in.
+// An instance is owned by the shard and used only on the shard's lane. It is used only while the type has two
+// generations. The Turn that the caller passes is not changed, because constructors run in a separate Turn. A
+// function that returns an entity may have moved the entity in memory, which invalidates the reference that
+// was passed in.
 
 #include <cstdint>
 #include <string>

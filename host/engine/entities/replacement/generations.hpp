@@ -1,8 +1,7 @@
 #pragma once
-// Generations holds the one or two generations that run an entity type on one lane (worker thread), and maps
-// each entity id to a generation. A generation is one loaded version of a module. There are two during a
-// rollout (a gradual module replacement), and a Side, 0 or 1, selects one of them. Each entity stores its own
-// side.
+// Generations holds the one or two generations that run an entity type on one lane, and maps each entity id
+// to a generation. A generation is one loaded version of a module. There are two during a rollout (a gradual
+// module replacement), and a Side, 0 or 1, selects one of them. Each entity stores its own side.
 //
 // On the lane, only this object keeps the module's code loaded. It is owned by the lane's TypeMemory, and
 // used only on that lane.

@@ -13,7 +13,7 @@
 //
 // Steps 3 to 5 run only if the shard is durable and the share is 0 or 100.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstdint>
 

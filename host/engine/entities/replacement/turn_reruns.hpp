@@ -3,7 +3,7 @@
 // generation that it replaces. It also counts the evidence by which the trial is judged. reruns.md has the
 // rules.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include <cstdint>
 #include <string>

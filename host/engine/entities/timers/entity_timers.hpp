@@ -1,7 +1,7 @@
 #pragma once
-// EntityTimers manages the timers of a shard's entities in the TimerQueue of the shard's lane (worker
-// thread). There are named timers, the receive timeout, and the timers that end an entity's stopping or
-// back-off. The timer ids are stored in the entity's Attachment.
+// EntityTimers manages the timers of a shard's entities in the TimerQueue of the shard's lane. There are
+// named timers, the receive timeout, and the timers that end an entity's stopping or back-off. The timer ids
+// are stored in the entity's Attachment.
 //
 // An instance is owned by the shard and used only on that lane. It never runs an entity's code. If the queue
 // is full, a new timer is not set.

@@ -3,7 +3,7 @@
 // timeout or the type's stop message. Each such run is called a turn. For a blocking entity type, the turns
 // are submitted to the type's thread pool.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane.
 
 #include "host/engine/entities/entity_life.hpp"
 #include "host/engine/entities/shard_context.hpp"

@@ -1,5 +1,5 @@
 #pragma once
-// TimerQueue holds the timers of one lane (worker thread), earliest first.
+// TimerQueue holds the timers of one lane, earliest first.
 //
 // The queue is an indexed 4-ary heap: add, cancel and pop take O(log n), and do not allocate once the queue
 // has reached its peak size. Timers with equal due times fire in the order in which they were added. A queue

@@ -3,8 +3,8 @@
 // when the entity is a worker or is remembered (as in Akka's "remember entities"), or when the entity's state
 // has arrived from the state store.
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). It is used only while
-// the shard is open.
+// An instance is owned by the shard and used only on the shard's lane. It is used only while the shard is
+// open.
 
 #include <cstdint>
 #include <functional>

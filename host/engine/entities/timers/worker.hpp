@@ -7,8 +7,8 @@
 // while two generations run, a second entity, the worker's stand-in, may run on the new one (see
 // ../replacement/README.md).
 //
-// An instance is owned by the shard and used only on the shard's lane (worker thread). The caller passes the
-// time, in milliseconds of the steady clock, and random numbers.
+// An instance is owned by the shard and used only on the shard's lane. The caller passes the time, in
+// milliseconds of the steady clock, and random numbers.
 
 #include <cstdint>
 #include <string>

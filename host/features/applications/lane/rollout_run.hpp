@@ -1,8 +1,8 @@
 #pragma once
-// RolloutRun applies rollouts to the entity types on one lane (worker thread). A rollout replaces a module by
-// switching entities from one generation (loaded module version) to another. The switching runs in slices of
-// 200 µs: whenever the lane is idle, and for 5 % of the time while the lane is busy.
-// entities/replacement/README.md describes the rules.
+// RolloutRun applies rollouts to the entity types on one lane. A rollout replaces a module by switching
+// entities from one generation (loaded module version) to another. The switching runs in slices of 200 µs:
+// whenever the lane is idle, and for 5 % of the time while the lane is busy. entities/replacement/README.md
+// describes the rules.
 //
 // Only that lane, which owns the object, uses it.
 

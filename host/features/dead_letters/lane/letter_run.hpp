@@ -1,5 +1,5 @@
 #pragma once
-// LetterRun checks, replays and discards dead letters at the shards of one lane (worker thread).
+// LetterRun checks, replays and discards dead letters at the shards of one lane.
 // host/engine/shard_log/letters.md describes the protocol.
 //
 // Only that lane, which owns the object, uses it. It refuses requests while it holds 16 MiB of them.

@@ -1,6 +1,6 @@
 #pragma once
-// At each tick, a lane (worker thread) publishes what each of its partitions is waiting for. Another thread
-// samples that to explain a late partition. [lane]
+// At each tick, a lane publishes what each of its partitions is waiting for. Another thread samples that to
+// explain a late partition. [lane]
 
 #include <cstdint>
 

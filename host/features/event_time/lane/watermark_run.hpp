@@ -1,7 +1,7 @@
 #pragma once
-// WatermarkRun advances the watermarks of the timed shards of one lane (worker thread). A *sweep* computes
-// them and logs those that have risen. After the commit, they are published on the host's WatermarkBoard and
-// sent to the other members. ../watermarks.md describes the protocol.
+// WatermarkRun advances the watermarks of the timed shards of one lane. A *sweep* computes them and logs
+// those that have risen. After the commit, they are published on the host's WatermarkBoard and sent to the
+// other members. ../watermarks.md describes the protocol.
 //
 // Only that lane, which owns the object, uses it.
 

@@ -4,7 +4,7 @@
 // the next tick do that work in bounded steps, so expiry keeps up with any rate at which turns create
 // entities.
 //
-// One lane (worker thread) owns and uses the object.
+// One lane owns and uses the object.
 
 #include <cstdint>
 #include <map>

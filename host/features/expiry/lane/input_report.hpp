@@ -1,5 +1,5 @@
 #pragma once
-// An InputReport says how far a lane (worker thread), a host or a cluster has worked off its input.
+// An InputReport says how far a lane, a host or a cluster has worked off its input.
 
 #include <algorithm>
 #include <cstdint>

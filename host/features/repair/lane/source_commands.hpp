@@ -1,6 +1,6 @@
 #pragma once
-// SourceCommands carries out one lane's (worker thread's) part of an operator's commands for a source: it
-// reports how far a paused source has drained, and moves its partitions to other offsets. [lane]
+// SourceCommands carries out one lane's part of an operator's commands for a source: it reports how far a
+// paused source has drained, and moves its partitions to other offsets. [lane]
 
 #include <chrono>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
-// ReplicaHomes answers the pulls for the replicated shards of one lane (worker thread). A pull without news
-// waits for a change, as a long poll does. Only that lane, which owns the object, uses it.
+// ReplicaHomes answers the pulls for the replicated shards of one lane. A pull without news waits for a
+// change, as a long poll does. Only that lane, which owns the object, uses it.
 
 #include <cstddef>
 #include <cstdint>

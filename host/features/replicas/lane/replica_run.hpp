@@ -1,7 +1,7 @@
 #pragma once
-// ReplicaRun does a lane's (worker thread's) work for replicas, apart from answering pulls. It gives the
-// lane's turns the newest snapshot, opens the shards that have waited for a replica, pulls the lane's share
-// of the replicated types, and notifies workers of changes. Only that lane, which owns the object, uses it.
+// ReplicaRun does a lane's work for replicas, apart from answering pulls. It gives the lane's turns the
+// newest snapshot, opens the shards that have waited for a replica, pulls the lane's share of the replicated
+// types, and notifies workers of changes. Only that lane, which owns the object, uses it.
 
 #include <cstddef>
 #include <cstdint>

@@ -18,7 +18,7 @@ extern "C" {
 
 #define SHOAL_NO_MEMBER UINT32_MAX
 
-/* Work is lane (worker thread) time in microseconds per second, averaged over five minutes: 1,000,000 is
+/* Work is lane time in microseconds per second, averaged over five minutes: 1,000,000 is
  * one fully busy lane. */
 
 /* A member that is eligible for shards of this type. The `other_` totals exclude this type's shards. */

@@ -1,7 +1,7 @@
 /* Shoal module ABI, extension "shoal.entity/1": entity types and their turns. A turn is one entity's
  * handling of one message.
  *
- * Unless stated otherwise, a type's functions run on the lane (worker thread) that owns the entity's
+ * Unless stated otherwise, a type's functions run on the lane that owns the entity's
  * shard, one at a time per entity. A `shoal_turn` and everything that it points to are valid only during
  * the call that it is passed to. */
 #ifndef SHOAL_ABI_ENTITY_H
