@@ -20,10 +20,12 @@ import time
 from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-TOOL = "clang-tidy-15"
+TOOL = ROOT / "build/style/bin/clang-tidy"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "shoal-lint")
 # Warnings do not stop a user's build, and the compiler reports none in precompiled headers.
 WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Wconversion", "-Wno-sign-conversion")
+# This clang rejects the compile-time format checks in spdlog's headers. The compilers make those checks.
+OPTIONS = (*WARNINGS, "-DFMT_CONSTEVAL=")
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {
@@ -70,7 +72,7 @@ def shared_digest():
 
 def look_at(path, sources, flags, shared):
     """(path, seconds, findings); no findings is an empty text."""
-    inputs = " ".join([shared, *WARNINGS, *flags, *map(str, sources)])
+    inputs = " ".join([shared, *OPTIONS, *flags, *map(str, sources)])
     digest = hashlib.sha256(inputs.replace(str(ROOT), "").encode())
     for source in sources:
         digest.update(source.read_bytes())
@@ -79,7 +81,7 @@ def look_at(path, sources, flags, shared):
         return path, 0.0, ""
     start = time.monotonic()
     path.write_text("".join(f'#include "{source}"\n' for source in sources), encoding="utf-8")
-    done = subprocess.run([TOOL, "--quiet", path, "--", *WARNINGS, *flags], capture_output=True, text=True)
+    done = subprocess.run([TOOL, "--quiet", path, "--", *OPTIONS, *flags], capture_output=True, text=True)
     seconds = time.monotonic() - start
     if done.returncode == 0:
         stamp.touch()

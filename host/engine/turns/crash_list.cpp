@@ -19,7 +19,7 @@ bool is_crash_in(const Crash& crash, TypeNumber type, std::string_view file) {
 bool CrashList::merge(const Crash& crash) {
   if (const auto known = std::ranges::find(crashes_, crash.process, &Crash::process);
       known != crashes_.end()) {
-    const Crash before = *known;
+    const Crash before = *known;  // NOLINT(performance-unnecessary-copy-initialization): *known changes
     known->verdict = std::max(known->verdict, crash.verdict);
     known->is_unparked = known->is_unparked || crash.is_unparked;
     known->is_resumed = known->is_resumed || crash.is_resumed;

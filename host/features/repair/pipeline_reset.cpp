@@ -41,7 +41,7 @@ struct PipelineStep {
     const auto list = [number = type.number](engine::Lane& lane) {
       return lane.part<engine::SourceCommands>().epochs(number);
     };
-    SHOAL_TRY(shards, await_lanes<std::vector<engine::ShardEpoch>>(is_stopping, [&](auto done) {
+    SHOAL_TRY(shards, await_lanes<std::vector<engine::ShardEpoch>>(is_stopping, [&](const auto& done) {
                 parts.lanes->gather<engine::ShardEpoch>(list, std::move(done));
               }));
     for (const engine::ShardEpoch& one : shards) {
@@ -67,7 +67,7 @@ struct PipelineStep {
   }
 
   Result<void> set_epoch(const engine::OpenType& type, ShardId shard, std::uint64_t epoch) const {
-    return await_lanes<void>(is_stopping, [&](auto done) {
+    return await_lanes<void>(is_stopping, [&](const auto& done) {
       parts.lanes->lane(type, shard).put([number = type.number, shard, epoch, done](engine::Lane& lane) {
         lane.part<engine::SourceCommands>().set_epoch(number, {shard, epoch}, done);
       });
@@ -77,7 +77,7 @@ struct PipelineStep {
   Result<void> drain(const engine::OpenType& type, ShardId shard) const {
     const auto until = std::chrono::steady_clock::now() + seek_step_timeout;
     for (;;) {
-      Result<void> drained = await_lanes<void>(is_stopping, [&](auto done) {
+      Result<void> drained = await_lanes<void>(is_stopping, [&](const auto& done) {
         parts.lanes->lane(type, shard).put([number = type.number, shard, done](engine::Lane& lane) {
           lane.part<engine::SourceCommands>().confirm_drained(number, shard, done);
         });

@@ -20,7 +20,7 @@ Result<void> erase_batch(engine::LaneGroup& group, const engine::OpenType& type,
     std::size_t outstanding = 0;
     Result<void> result = success();
   };
-  return await_lanes<void>(is_stopping, [&](auto done) {
+  return await_lanes<void>(is_stopping, [&](const auto& done) {
     group.on_shard(type, shard, done, [all = std::move(ids), done](engine::Lane& lane, engine::Shard* open) {
       const auto progress = std::make_shared<Progress>();
       progress->outstanding = all.size();
@@ -41,7 +41,7 @@ Result<void> erase_batch(engine::LaneGroup& group, const engine::OpenType& type,
 // Memory is listed before the store, because a state stays in the store while its entity is active.
 Result<void> reset_shard(engine::LaneGroup& group, journal::StateStore* store, const engine::OpenType& type,
                          ShardId shard, const std::atomic<bool>& is_stopping) {
-  SHOAL_TRY(in_memory, await_lanes<std::vector<std::string>>(is_stopping, [&](auto done) {
+  SHOAL_TRY(in_memory, await_lanes<std::vector<std::string>>(is_stopping, [&](const auto& done) {
               group.lane(type, shard).put([number = type.number, shard, done](engine::Lane& lane) {
                 done(lane.part<engine::SourceCommands>().begin_reset(number, shard));
               });

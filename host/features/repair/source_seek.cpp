@@ -179,7 +179,7 @@ Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
     });
     return open;
   };
-  SHOAL_TRY(shards, await_lanes<std::vector<std::uint32_t>>(is_stopping_, [&](auto done) {
+  SHOAL_TRY(shards, await_lanes<std::vector<std::uint32_t>>(is_stopping_, [&](const auto& done) {
               parts_.lanes->gather<std::uint32_t>(list_open, std::move(done));
             }));
   outcome.reset_shard_count = fed.size();
@@ -200,7 +200,7 @@ Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) c
     spdlog::info("type {} shard {}: an operator has reset its entities", type->name, shard);
   }
   for (const Move& move : moves_) {
-    const auto moved = await_lanes<void>(is_stopping_, [&](auto done) {
+    const auto moved = await_lanes<void>(is_stopping_, [&](const auto& done) {
       parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](engine::Lane& lane) {
         lane.part<engine::SourceCommands>().seek(index, move.partition.topic, move.partition.partition,
                                                  move.to, done);
