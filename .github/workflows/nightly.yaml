@@ -15,6 +15,7 @@ jobs:
         include:
           - {system: "debian:12", runner: ubuntu-24.04}
           - {system: "debian:12", runner: ubuntu-24.04-arm}
+          - {system: "debian:13", runner: ubuntu-24.04}
           - {system: "ubuntu:24.04", runner: ubuntu-24.04}
     uses: ./.github/workflows/run.yaml
     with:
@@ -22,6 +23,12 @@ jobs:
       system: ${{ matrix.system }}
       runner: ${{ matrix.runner }}
       cache: full
+
+  lint:
+    uses: ./.github/workflows/run.yaml
+    with:
+      command: ./dev lint
+      system: "debian:13"
 
   long:
     uses: ./.github/workflows/run.yaml

@@ -1,4 +1,4 @@
-"""A minimal Debian 12 in a chroot, and the packages to install on it. Needs root."""
+"""A minimal Debian in a chroot, and the packages to install on it. Needs root."""
 
 import os
 import pathlib
@@ -10,7 +10,7 @@ import tempfile
 import requirements
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SUITE = "bookworm"
+RELEASE_SUITE = "bookworm"  # Debian 12, on which releases are built
 USER = "1000:1000"
 HOME = "home/user"
 CHECK_MODULES = """
@@ -32,20 +32,20 @@ exec chroot --userspec="$user" "$root" "$@"
 
 
 def mirror():
-    """Where this machine's apt gets Debian 12 from. Raises Missing."""
-    command = ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian", f"Codename: {SUITE}"]
+    """Where this machine's apt gets Debian from. Raises Missing."""
+    command = ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian", "Label: Debian"]
     found = subprocess.run(command, capture_output=True, text=True).stdout.split()
     if not found:
-        raise requirements.Missing(f"apt has no package list of Debian {SUITE} here (run apt-get update)")
+        raise requirements.Missing("apt has no package list of Debian here (run apt-get update)")
     return found[0]
 
 
-def pristine():
+def pristine(suite=RELEASE_SUITE):
     """The folder of the untouched system. Raises Missing."""
     if os.geteuid() != 0:
         raise requirements.Missing("a chroot needs root")
     return requirements.fetched(
-        "bare-debian", lambda folder: ["mmdebstrap", "--variant=minbase", SUITE, str(folder), mirror()]
+        f"bare-{suite}", lambda folder: ["mmdebstrap", "--variant=minbase", suite, str(folder), mirror()]
     )
 
 
@@ -69,9 +69,12 @@ def files_to_test(folder, *options):
 class BareDebian:
     """A fresh copy of the system, with an empty home directory for USER. A context manager."""
 
+    def __init__(self, suite=RELEASE_SUITE):
+        self.suite = suite
+
     def __enter__(self):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="shoal-bare-"))
-        subprocess.run(["cp", "-a", f"{pristine()}/.", self.root], check=True)
+        subprocess.run(["cp", "-a", f"{pristine(self.suite)}/.", self.root], check=True)
         for file in ("etc/hosts", "etc/resolv.conf"):
             shutil.copyfile(f"/{file}", self.root / file)
         self.home = self.root / HOME

@@ -1,8 +1,9 @@
-"""Goal: the README's two commands, and the manual's build with plain CMake, work on a bare Debian 12.
+"""Goal: the README's two commands, and the manual's build with plain CMake, work on a bare Debian.
 
-Method: they run in a chroot, on a copy of the sources, and print how long they took.
+Method: they run in a chroot of the suite SHOAL_DEBIAN, on a copy of the sources, and print their times.
 """
 
+import os
 import pathlib
 import re
 import shutil
@@ -17,6 +18,7 @@ import requirements  # noqa: E402
 from bare_debian import ROOT, USER  # noqa: E402
 from pages import section  # noqa: E402
 
+SUITE = os.environ["SHOAL_DEBIAN"]
 CHECKED = "26,849 flights, none lost, none twice"
 LOCAL_AUTHORITIES = "usr/local/share/ca-certificates"
 TRUST = "export {NODE_EXTRA_CA_CERTS,PIP_CERT}=/etc/ssl/certs/ca-certificates.crt"
@@ -24,7 +26,7 @@ TRUST = "export {NODE_EXTRA_CA_CERTS,PIP_CERT}=/etc/ssl/certs/ca-certificates.cr
 
 class FirstBuild(unittest.TestCase):
     def setUp(self):
-        self.system = self.enterContext(bare_debian.BareDebian())
+        self.system = self.enterContext(bare_debian.BareDebian(SUITE))
         skipped = shutil.ignore_patterns("build", ".git")
         shutil.copytree(ROOT, self.system.home / "shoal", ignore=skipped, symlinks=True)
 
@@ -59,4 +61,4 @@ class FirstBuild(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    requirements.main_guard(unittest.main, needs=bare_debian.pristine)
+    requirements.main_guard(unittest.main, needs=lambda: bare_debian.pristine(SUITE))
