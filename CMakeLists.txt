@@ -24,6 +24,15 @@ option(SHOAL_BENCH "Build the programs of ./dev bench" OFF)
 set(SHOAL_TEST_TIME 1 CACHE STRING "So many times the time of a short run may a test take")
 option(SHOAL_FUZZ "Build the targets of tests/fuzz alone, with clang's libFuzzer" OFF)
 
+# A compiler that is newer than those of Debian 13 has warnings that nobody has seen. They stop no build.
+set(newest_Clang 19)
+set(newest_GNU 14)
+string(REGEX MATCH "^[0-9]+" compiler_major ${CMAKE_CXX_COMPILER_VERSION})
+if(NOT compiler_major LESS_EQUAL newest_${CMAKE_CXX_COMPILER_ID})
+  set(CMAKE_COMPILE_WARNING_AS_ERROR OFF)
+  set(SHOAL_TEST_WARNING_AS_ERROR OFF)
+endif()
+
 add_library(shoal_options INTERFACE)
 target_compile_options(shoal_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 # As in GCC, whose -Wconversion does not include it in C++.

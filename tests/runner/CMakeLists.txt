@@ -55,10 +55,11 @@ if(NOT SHOAL_SANITIZER)
   add_executable(runner_sample sample_test.cpp)
   target_link_libraries(runner_sample PRIVATE test_main)
   shoal_precompiled(runner_sample tests)
-  foreach(subject runner third_party packages shared_tree)
+  foreach(subject runner third_party packages shared_tree warnings)
     add_test(NAME dev.${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
     set_tests_properties(dev.${subject} PROPERTIES
       LABELS rules TIMEOUT 300
       ENVIRONMENT "SHOAL_RUNNER_SAMPLE=$<TARGET_FILE:runner_sample>;SHOAL_DOWNLOAD_DIR=${SHOAL_DOWNLOAD_DIR}")
   endforeach()
+  shoal_full_tier(dev.warnings)
 endif()
