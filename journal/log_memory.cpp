@@ -3,13 +3,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 #include <utility>
 
 #include "journal/application_type.hpp"
 #include "journal/crc32c.hpp"
 #include "journal/hex.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -31,7 +31,7 @@ bool read_memory_line(std::istream& in, MemoryLine& line) {
     return false;
   if (id.size() != 2 * line.id.size()) return false;
   for (std::size_t i = 0; i < line.id.size(); ++i)
-    std::from_chars(&id[2 * i], &id[2 * i + 2], line.id[i], 16);
+    line.id[i] = parse_number<std::uint8_t>(id.substr(2 * i, 2), 16).value_or(0);
   return hex(line.id) == id;
 }
 

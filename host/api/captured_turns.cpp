@@ -2,11 +2,10 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
-
 #include "host/api/body_codec.hpp"
 #include "host/api/json_codec.hpp"
 #include "host/api/json_text.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 namespace {
@@ -76,9 +75,9 @@ std::string cursor_text(const TurnCursor& cursor) { return fmt::format("{}-{}", 
 Result<TurnCursor> read_turn_cursor(std::string_view text) {
   TurnCursor cursor;
   if (text.empty()) return cursor;
-  const char* end = text.data() + text.size();
-  if (const char* dash = std::from_chars(text.data(), end, cursor.watch).ptr; dash != end)
-    std::from_chars(dash + 1, end, cursor.turn);
+  const std::size_t dash = text.find('-');
+  cursor.watch = parse_number<std::uint64_t>(text.substr(0, dash)).value_or(0);
+  cursor.turn = parse_number<std::uint64_t>(text.substr(dash + 1)).value_or(0);
   if (cursor_text(cursor) == text) return cursor;
   return error(ErrorCode::invalid_argument, "`cursor` is malformed: pass that of the last reply, or none");
 }

@@ -1,12 +1,12 @@
 #include "host/api/json_codec.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 namespace {
@@ -61,14 +61,6 @@ std::string write_value(Value value, const Field& field) {
   }
   if (value.kind() == Value::Kind::optional) return text.empty() ? "null" : text;
   return value.kind() == Value::Kind::map ? '{' + text + '}' : '[' + text + ']';
-}
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number number{};
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 std::string list_names(const std::vector<std::string_view>& names) {

@@ -3,7 +3,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 namespace {
@@ -21,9 +22,7 @@ std::string_view take_cursor_part(std::string_view& text) {
 }
 
 std::uint32_t cursor_number(std::string_view part) {
-  std::uint32_t number = 0;
-  std::from_chars(part.data(), part.data() + part.size(), number, 16);
-  return number;
+  return parse_number<std::uint32_t>(part, 16).value_or(0);
 }
 
 std::string cursor_bytes(std::string_view part) {

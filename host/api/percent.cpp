@@ -3,6 +3,8 @@
 #include <array>
 #include <cstddef>
 
+#include "shoal/base/numbers.hpp"
+
 namespace shoal::management {
 namespace {
 
@@ -17,13 +19,6 @@ constexpr std::array<bool, 256> stands_in_segment = [] {
   }
   return table;
 }();
-
-int hex_value(char digit) {
-  if (digit >= '0' && digit <= '9') return digit - '0';
-  if (digit >= 'a' && digit <= 'f') return digit - 'a' + 10;
-  if (digit >= 'A' && digit <= 'F') return digit - 'A' + 10;
-  return -1;
-}
 
 }  // namespace
 
@@ -52,10 +47,9 @@ std::optional<std::string> percent_decode(std::string_view text) {
       continue;
     }
     if (text.size() - index < 3) return std::nullopt;
-    const int high = hex_value(text[index + 1]);
-    const int low = hex_value(text[index + 2]);
-    if (high < 0 || low < 0) return std::nullopt;
-    bytes.push_back(static_cast<char>(high * 16 + low));
+    const auto byte = parse_number<std::uint8_t>(text.substr(index + 1, 2), 16);
+    if (!byte) return std::nullopt;
+    bytes.push_back(static_cast<char>(*byte));
     index += 2;
   }
   return bytes;

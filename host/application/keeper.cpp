@@ -3,10 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 
 #include "host/application/draft.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::application {
 
@@ -195,7 +195,8 @@ void Keeper::adopt_highest(const Statuses& statuses) {
       is_calling_ = false;  // the next refresh finds none that is higher
     });
   }
-  const std::uint64_t announced = announced_ ? std::strtoull(announced_->c_str(), nullptr, 10) : 0;
+  const std::uint64_t announced =
+      announced_ ? parse_number<std::uint64_t>(announced_->substr(0, announced_->find(' '))).value_or(0) : 0;
   if (announced > head_.number && options_.store != nullptr) {
     return end_refresh(
         error(ErrorCode::bad_config,

@@ -10,6 +10,7 @@
 #include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
 #include "host/config/duration.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::command {
 namespace {
@@ -23,14 +24,6 @@ constexpr std::chrono::hours interval_max{24};
 
 Error wrong(std::string_view text, const char* expected) {
   return error(ErrorCode::invalid_argument, "'{}' is not {}", text, expected);
-}
-
-template <class T>
-std::optional<T> number_of(std::string_view text) {
-  T number{};
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (code != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 struct Authority {
@@ -49,7 +42,7 @@ std::optional<Authority> authority_of(std::string_view text, std::uint16_t defau
   }
   if (host.empty()) return std::nullopt;
   if (rest.empty()) return Authority{host, default_port};
-  const auto port = number_of<std::uint16_t>(rest.substr(1));
+  const auto port = parse_number<std::uint16_t>(rest.substr(1));
   if (rest.front() != ':' || !port || *port == 0) return std::nullopt;
   return Authority{host, *port};
 }
@@ -115,12 +108,14 @@ Result<std::chrono::milliseconds> read_pause(std::string_view text) {
 }
 
 Result<std::uint64_t> read_number(std::string_view text) {
-  if (const auto number = number_of<std::uint64_t>(text)) return *number;
+  if (const auto number = parse_number<std::uint64_t>(text)) return *number;
   return wrong(text, "an integer, such as 17");
 }
 
 Result<double> read_rate(std::string_view text) {
-  if (const auto rate = number_of<double>(text); rate && *rate > 0 && std::isfinite(*rate)) return *rate;
+  double rate = 0;  // unchanged if the text is not a number, or is out of range
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), rate).ptr;
+  if (end == text.data() + text.size() && rate > 0 && std::isfinite(rate)) return rate;
   return wrong(text, "a positive number");
 }
 
@@ -134,7 +129,8 @@ Result<Format> read_format(std::string_view text) {
 
 Result<std::pair<std::string, int>> read_topic(std::string_view text) {
   const std::size_t colon = text.rfind(':');
-  const auto count = colon == std::string_view::npos ? std::nullopt : number_of<int>(text.substr(colon + 1));
+  const auto count =
+      colon == std::string_view::npos ? std::nullopt : parse_number<int>(text.substr(colon + 1));
   if (!count || colon == 0 || *count < 1 || *count > partitions_max) {
     return wrong(text, "a topic: write NAME:PARTITIONS with 1 to 1000 partitions, such as flights:4");
   }

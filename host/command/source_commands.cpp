@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <iostream>
 #include <map>
@@ -19,6 +18,7 @@
 #include "host/config/timestamp.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/stop_signals.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::command {
 
@@ -82,12 +82,6 @@ void add_source_change(const Command& command, SourceState wanted) {
   });
 }
 
-template <class Number>
-bool read_whole_number(std::string_view text, Number& number) {
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failed == std::errc() && end == text.data() + text.size();
-}
-
 std::optional<management::SeekOffset> read_seek_offset(std::string_view text) {
   management::SeekOffset named;
   if (const std::size_t slash = text.find('/'); slash != std::string_view::npos) {
@@ -95,10 +89,12 @@ std::optional<management::SeekOffset> read_seek_offset(std::string_view text) {
     text.remove_prefix(slash + 1);
   }
   const std::size_t equals = text.find('=');
-  const bool is_valid = equals != std::string_view::npos &&
-                        read_whole_number(text.substr(0, equals), named.partition) &&
-                        read_whole_number(text.substr(equals + 1), named.offset);
-  return is_valid ? std::optional(named) : std::nullopt;
+  const auto partition = parse_number<std::uint32_t>(text.substr(0, equals));
+  const auto offset = parse_number<std::uint64_t>(text.substr(equals + 1));
+  if (equals == std::string_view::npos || !partition || !offset) return std::nullopt;
+  named.partition = *partition;
+  named.offset = *offset;
+  return named;
 }
 
 struct SeekArguments {

@@ -1,20 +1,12 @@
 #include "host/config/cluster_values.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "host/config/names.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::config {
 namespace {
-
-template <class Number>
-std::optional<Number> number_of(std::string_view text) {
-  Number number = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failed != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 bool is_host_character(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '-' ||
@@ -33,7 +25,7 @@ std::optional<HostPort> read_host_port(std::string_view text) {
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::nullopt;
   std::string_view host = text.substr(0, colon);
-  const auto port = number_of<std::uint16_t>(text.substr(colon + 1));
+  const auto port = parse_number<std::uint16_t>(text.substr(colon + 1));
   const bool is_bracketed = host.size() > 2 && host.front() == '[' && host.back() == ']';
   if (is_bracketed) host = host.substr(1, host.size() - 2);
   if (!port || !is_host(host, is_bracketed)) return std::nullopt;
@@ -69,7 +61,7 @@ std::optional<RoleMembers> read_role_members(std::string_view text) {
   const std::size_t equals = text.rfind('=');
   if (equals == std::string_view::npos) return std::nullopt;
   const std::string_view role = text.substr(0, equals);
-  const auto members = number_of<std::uint32_t>(text.substr(equals + 1));
+  const auto members = parse_number<std::uint32_t>(text.substr(equals + 1));
   if (!element_name_problem(role).empty() || !members || *members < 1 || *members > 10'000)
     return std::nullopt;
   return RoleMembers{std::string{role}, *members};

@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "host/config/schema.hpp"
 #include "host/config/toml_text.hpp"
+#include "shoal/base/numbers.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::config {
@@ -21,14 +21,6 @@ std::string lowered(std::string_view text) {
   std::string result{text};
   std::ranges::transform(result, result.begin(), lower);
   return result;
-}
-
-// Parses the whole text as a list index.
-std::optional<std::size_t> index_of(std::string_view text) {
-  std::size_t index = 0;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), index);
-  if (code != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return index;
 }
 
 Value read_value(std::string_view text, const Origin& origin) {
@@ -54,7 +46,7 @@ std::string overlay(Value& below, Value&& above);
 // Merges `0 = …, 1 = …` into the elements of a list. An index equal to the list's size appends an element.
 std::string overlay_elements(List& below, Table&& above) {
   for (auto& [key, member] : above) {
-    const auto index = index_of(key);
+    const auto index = parse_number<std::size_t>(key);
     if (!index) return "is a list: select an element by its zero-based index";
     if (*index > below.size()) {
       return fmt::format("has {} elements: there is no element {}", below.size(), key);
@@ -132,7 +124,7 @@ const Value* child(const Value* place, const std::string& key) {
     return found == table->end() ? nullptr : &found->second;
   }
   const auto* list = std::get_if<List>(&place->data);
-  const auto index = index_of(key);
+  const auto index = parse_number<std::size_t>(key);
   return list != nullptr && index && *index < list->size() ? &(*list)[*index] : nullptr;
 }
 

@@ -1,10 +1,9 @@
 #include "host/config/source_values.hpp"
 
-#include <charconv>
-
 #include "host/config/duration.hpp"
 #include "host/config/names.hpp"
 #include "host/config/timestamp.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::config {
 namespace {
@@ -12,14 +11,6 @@ namespace {
 constexpr std::string_view module_prefix = "module:";
 constexpr std::uint32_t partition_max = 65'535;
 constexpr std::chrono::days time_span_max{36'500};
-
-template <class Number>
-std::optional<Number> read_number(std::string_view text) {
-  Number number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 }  // namespace
 
@@ -87,8 +78,8 @@ std::optional<StartOffset> read_start_offset(std::string_view text) {
   if (slash == std::string_view::npos) return std::nullopt;
   const auto equals = text.find('=', slash);
   if (equals == std::string_view::npos) return std::nullopt;
-  const auto partition = read_number<std::uint32_t>(text.substr(slash + 1, equals - slash - 1));
-  const auto offset = read_number<std::int64_t>(text.substr(equals + 1));
+  const auto partition = parse_number<std::uint32_t>(text.substr(slash + 1, equals - slash - 1));
+  const auto offset = parse_number<std::int64_t>(text.substr(equals + 1));
   const std::string_view topic = text.substr(0, slash);
   if (!topic_problem(topic).empty() || !partition || *partition > partition_max || !offset || *offset < 0) {
     return std::nullopt;

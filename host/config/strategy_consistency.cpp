@@ -1,12 +1,12 @@
 #include "host/config/strategy_consistency.hpp"
 
 #include <fmt/core.h>
-#include <charconv>
 #include <optional>
 #include <string>
 
 #include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::config {
 namespace {
@@ -27,12 +27,7 @@ std::size_t bytes_of(const Strategy& strategy) {
   return sum;
 }
 
-bool is_threshold(std::string_view json) {
-  std::uint32_t number = 0;
-  const char* const end = json.data() + json.size();
-  const auto read = std::from_chars(json.data(), end, number);
-  return read.ec == std::errc{} && read.ptr == end && number >= 1;
-}
+bool is_threshold(std::string_view json) { return parse_number<std::uint32_t>(json).value_or(0) >= 1; }
 
 std::string setting_problem(const Strategy& strategy, const std::string& key, const std::string& value) {
   if (strategy.name.starts_with(with_prefix))

@@ -2,12 +2,12 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "host/deployment/trial.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::deployment {
 
@@ -398,7 +398,7 @@ Next after_evidence(const Deployment& current, const Answers& answers, Age age, 
 Crash crash_in(std::string_view label, std::int64_t unix_ms) {
   const std::size_t at = label.find('@');
   Crash crash{std::string(label.substr(0, at)), unix_ms};
-  if (at != label.npos) std::from_chars(label.data() + at + 1, label.data() + label.size(), crash.revision);
+  if (at != label.npos) crash.revision = parse_number<std::uint64_t>(label.substr(at + 1)).value_or(0);
   return crash;
 }
 

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -19,6 +18,7 @@
 
 #include "host/http/idempotency_key.hpp"
 #include "host/http/peer.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 
@@ -268,8 +268,9 @@ class Call {
     connection_.is_reusable = parser.keep_alive();
     HttpReply reply;
     reply.status = parser.get().result_int();
-    const auto retry_after = parser.get()[http::field::retry_after];
-    std::from_chars(retry_after.data(), retry_after.data() + retry_after.size(), reply.retry_after_seconds);
+    const std::string retry_after(parser.get()[http::field::retry_after]);
+    const std::string seconds = retry_after.substr(0, retry_after.find_first_not_of("0123456789"));
+    reply.retry_after_seconds = parse_number<std::uint32_t>(seconds).value_or(0);
     reply.body = std::move(parser.get().body());
     return reply;
   }

@@ -1,10 +1,10 @@
 #include "host/http/request_guard.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 
 #include "host/http/problem.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 namespace {
@@ -25,22 +25,13 @@ std::string_view trim(std::string_view text) {
 }
 
 bool is_loopback_ipv4(std::string_view text) {
-  for (int part = 0; part < 4; ++part) {
-    unsigned value = 0;
-    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (failure != std::errc() || value > 255 || (part == 0 && value != 127)) return false;
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-    if (part == 3) return text.empty();
-    if (text.empty() || text.front() != '.') return false;
-    text.remove_prefix(1);
+  for (int part = 0; part < 3; ++part) {
+    const std::size_t dot = text.find('.');
+    const auto value = parse_number<std::uint8_t>(text.substr(0, dot));
+    if (dot == std::string_view::npos || !value || (part == 0 && *value != 127)) return false;
+    text.remove_prefix(dot + 1);
   }
-  return false;
-}
-
-bool is_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return failure == std::errc() && end == text.data() + text.size() && port != 0;
+  return parse_number<std::uint8_t>(text).has_value();
 }
 
 bool has_media_type(std::string_view content_type, std::string_view media_type) {
@@ -60,7 +51,7 @@ bool names_us(std::string_view host) {
   const bool has_port = colon != std::string_view::npos && (host.front() != '[' || host[colon - 1] == ']');
   if (has_port) {
     name = host.substr(0, colon);
-    if (!is_port(host.substr(colon + 1))) return false;
+    if (parse_number<std::uint16_t>(host.substr(colon + 1)).value_or(0) == 0) return false;
   }
   return equals_ignoring_case(name, "localhost") || name == "[::1]" || is_loopback_ipv4(name);
 }

@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -12,6 +11,7 @@
 
 #include "host/kafka/handle_config.hpp"
 #include "journal/kafka/kafka_config.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::kafka {
 
@@ -116,13 +116,6 @@ std::string lower(std::string_view text) {
   return result;
 }
 
-std::optional<std::int64_t> to_number(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 Result<void> check_one(const std::string& key, const std::string& value) {
   for (const RefusedKey& refused : refused_keys) {
     if (key == refused.key) return refusal(key, refused.reason);
@@ -135,7 +128,7 @@ Result<void> check_one(const std::string& key, const std::string& value) {
   }
   for (const BoundedKey& bounded : bounded_keys) {
     if (key != bounded.key) continue;
-    const auto number = to_number(value);
+    const auto number = parse_number<std::int64_t>(value);
     if (number && (*number < bounded.min || *number > bounded.max)) {
       const std::string bound = *number < bounded.min ? fmt::format("at least {}", bounded.min)
                                                       : fmt::format("at most {}", bounded.max);
@@ -168,7 +161,7 @@ std::size_t emit_bytes_max(const std::map<std::string, std::string>& client) {
   constexpr std::int64_t bytes_max = 32 * 1024 * 1024;  // half of a lane's outbox
   const auto number_of = [&](const std::string& key) {
     const auto found = client.find(key);
-    return found == client.end() ? std::nullopt : to_number(found->second);
+    return found == client.end() ? std::nullopt : parse_number<std::int64_t>(found->second);
   };
   std::int64_t bytes = default_bytes;
   if (const auto set = number_of("message.max.bytes")) bytes = std::max(*set - framing_bytes, *set / 2);

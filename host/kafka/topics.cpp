@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "host/kafka/topic_name.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_requests.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::kafka {
 
@@ -216,9 +216,7 @@ Result<std::optional<milliseconds>> TopicClient::retention(const std::string& to
   auto described = journal::describe_topic(state_->client.get(), topic, Deadline(timeout));
   if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
   auto& settings = described.value().all;
-  const std::string& text = settings["retention.ms"];
-  std::int64_t retention_ms = -1;
-  std::from_chars(text.data(), text.data() + text.size(), retention_ms);
+  const std::int64_t retention_ms = parse_number<std::int64_t>(settings["retention.ms"]).value_or(-1);
   const bool deletes = retention_ms >= 0 && settings["cleanup.policy"] != "compact";
   return deletes ? std::optional(milliseconds(retention_ms)) : std::nullopt;
 }

@@ -1,12 +1,12 @@
 #include "host/node/cluster_options.hpp"
 
-#include <cstdlib>
 #include <map>
 #include <string>
 #include <tuple>
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::node {
 
@@ -28,9 +28,7 @@ cluster::Settings downing_settings(const config::Cluster& config) {
 // Builds the rule from `downing_settings`, either this host's own or those that it adopts from the cluster.
 cluster::DowningRule downing_of(const cluster::Settings& settings, std::uint32_t stable_after_ms) {
   std::map<std::string, std::string> values(settings.begin(), settings.end());
-  const auto number = [&](const char* key) {
-    return static_cast<std::uint32_t>(std::strtoul(values[key].c_str(), nullptr, 10));
-  };
+  const auto number = [&](const char* key) { return parse_number<std::uint32_t>(values[key]).value_or(0); };
   const std::string& name = values["cluster.downing"];
   cluster::DowningConfig made;
   made.is_by_journal = name == "journal";

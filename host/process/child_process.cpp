@@ -16,6 +16,7 @@
 #include <system_error>
 
 #include "host/process/clock.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::process {
 
@@ -202,8 +203,10 @@ std::uint64_t ChildProcess::memory_bytes() const {
   std::ifstream status("/proc/" + std::to_string(id_) + "/status");
   std::uint64_t kib = 0;
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("RssAnon:") || line.starts_with("RssShmem:") || line.starts_with("VmSwap:"))
-      kib += std::strtoull(line.c_str() + line.find(':') + 1, nullptr, 10);
+    if (!line.starts_with("RssAnon:") && !line.starts_with("RssShmem:") && !line.starts_with("VmSwap:"))
+      continue;
+    line = line.substr(0, line.rfind(" kB"));
+    kib += parse_number<std::uint64_t>(line.substr(line.find_last_of(" \t") + 1)).value_or(0);
   }
   return kib * 1024;
 }

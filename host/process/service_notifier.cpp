@@ -6,11 +6,12 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
 #include <system_error>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::process {
 namespace {
@@ -24,10 +25,8 @@ std::string variable(const char* name) {
 std::optional<std::chrono::microseconds> watchdog_interval(const ServiceNotifier::Options& options) {
   if (!options.watchdog_pid.empty() && options.watchdog_pid != std::to_string(::getpid()))
     return std::nullopt;
-  std::int64_t microseconds = 0;
-  const char* const end = options.watchdog_usec.data() + options.watchdog_usec.size();
-  const auto [read_end, failure] = std::from_chars(options.watchdog_usec.data(), end, microseconds);
-  if (failure != std::errc() || read_end != end || microseconds <= 0) return std::nullopt;
+  const std::int64_t microseconds = parse_number<std::int64_t>(options.watchdog_usec).value_or(0);
+  if (microseconds <= 0) return std::nullopt;
   return std::chrono::microseconds(microseconds / 2);
 }
 

@@ -1,8 +1,7 @@
 #include "host/services/member_method.hpp"
 
-#include <charconv>
-
 #include "host/http/problem.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::control {
 
@@ -16,10 +15,8 @@ unsigned member_status_of(const Error& cause) {
 }  // namespace
 
 Result<std::uint64_t> MemberText<std::uint64_t>::decode(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.begin(), text.end(), number);
-  if (failure != std::errc{} || end != text.end()) return undecodable_call();
-  return number;
+  if (const auto number = parse_number<std::uint64_t>(text)) return *number;
+  return undecodable_call();
 }
 
 Error undecodable_call() {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "shoal/base/numbers.hpp"
+
 namespace shoal::sources {
 
 namespace {
@@ -26,12 +28,6 @@ std::string_view next_word(std::string_view& text) {
   return word;
 }
 
-template <typename Number>
-bool read_number(std::string_view word, Number& number, int base) {
-  const auto [end, failed] = std::from_chars(word.data(), word.data() + word.size(), number, base);
-  return failed == std::errc() && end == word.data() + word.size();
-}
-
 }  // namespace
 
 std::string text_of(const CommitNote& note) {
@@ -42,14 +38,15 @@ std::string text_of(const CommitNote& note) {
 }
 
 std::optional<CommitNote> read_commit_note(std::string_view text) {
-  CommitNote note;
-  if (next_word(text) != written_by || !read_number(next_word(text), note.run, hexadecimal)) {
-    return std::nullopt;
-  }
+  if (next_word(text) != written_by) return std::nullopt;
+  const auto run = parse_number<std::uint64_t>(next_word(text), hexadecimal);
   const std::string_view state = next_word(text);
-  if (state != reads && state != ended) return std::nullopt;
+  const auto process = parse_number<std::uint32_t>(next_word(text));
+  if (!run || (state != reads && state != ended) || !process) return std::nullopt;
+  CommitNote note;
+  note.run = *run;
   note.has_ended = state == ended;
-  if (!read_number(next_word(text), note.process, 10)) return std::nullopt;
+  note.process = *process;
   note.machine = next_word(text);
   note.node = text;  // a name may have spaces
   return note;

@@ -1,23 +1,12 @@
 #include "journal/file/claim_files.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 
+#include "shoal/base/numbers.hpp"
+
 namespace shoal::journal {
-namespace {
-
-// Returns nullopt if the name is not a decimal number.
-template <class Number>
-std::optional<Number> named(const std::string& name) {
-  Number number;
-  const auto [end, failed] = std::from_chars(name.data(), name.data() + name.size(), number.value);
-  if (failed != std::errc() || end != name.data() + name.size()) return std::nullopt;
-  return number;
-}
-
-}  // namespace
 
 std::string ClaimFiles::directory_of(const ShardName& name) {
   return std::string(shards_directory) + "/" + name.type + "/" + std::to_string(name.shard.value);
@@ -61,7 +50,7 @@ Result<std::set<Epoch>> ClaimFiles::epochs(const std::string& directory) {
   SHOAL_TRY(names, storage_.list(directory));
   std::set<Epoch> epochs;
   for (const std::string& name : names) {
-    if (const auto epoch = named<Epoch>(name)) epochs.insert(*epoch);
+    if (const auto epoch = parse_number<std::uint64_t>(name)) epochs.insert(Epoch{*epoch});
   }
   return epochs;
 }
@@ -137,7 +126,7 @@ Result<std::vector<ShardName>> ClaimFiles::shards() {
   for (const std::string& type : types) {
     SHOAL_TRY(names, storage_.list(std::string(shards_directory) + "/" + type));
     for (const std::string& name : names) {
-      if (const auto shard = named<ShardId>(name)) found.push_back({type, *shard});
+      if (const auto shard = parse_number<std::uint32_t>(name)) found.push_back({type, ShardId{*shard}});
     }
   }
   std::sort(found.begin(), found.end());

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 
 #include "journal/hex.hpp"
 #include "journal/record_sums.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -22,25 +22,18 @@ struct DataName {
   bool is_spare = false;
 };
 
-template <class Number>
-bool read_hex(std::string_view text, Number& number) {
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number, 16);
-  return failed == std::errc() && end == text.data() + text.size();
-}
-
 std::optional<DataName> data_name(std::string_view name) {
+  const auto volume = parse_number<std::uint64_t>(name.substr(0, volume_digits), 16);
+  if (name.size() < volume_digits || !volume) return std::nullopt;
   DataName found;
-  if (name.size() < volume_digits) return std::nullopt;
-  if (!read_hex(name.substr(0, volume_digits), found.volume.value)) return std::nullopt;
+  found.volume = Volume{*volume};
   std::string_view rest = name.substr(volume_digits);
   if (rest == ".lock") return found;
   found.is_spare = rest.ends_with(spare_ending);
   if (found.is_spare) rest.remove_suffix(spare_ending.size());
   if (!rest.starts_with('.')) return std::nullopt;
-  std::uint64_t index = 0;
-  if (!read_hex(rest.substr(1), index)) return std::nullopt;
-  found.index = index;
-  return found;
+  found.index = parse_number<std::uint64_t>(rest.substr(1), 16);
+  return found.index ? std::optional(found) : std::nullopt;
 }
 
 }  // namespace

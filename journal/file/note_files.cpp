@@ -1,7 +1,8 @@
 #include "journal/file/note_files.hpp"
 
 #include <array>
-#include <charconv>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -19,9 +20,7 @@ Result<Notes> read_notes(Storage& storage) {
     SHOAL_TRY(file, storage.open(notes_directory + "/" + name, Access::read));
     std::array<char, 24> text{};
     SHOAL_TRY(size, file->read_at(0, text));
-    std::int64_t value = 0;
-    const auto [end, failure] = std::from_chars(text.data(), text.data() + size, value);
-    if (failure == std::errc{} && end == text.data() + size) notes.emplace(name, value);
+    if (const auto value = parse_number<std::int64_t>({text.data(), size})) notes.emplace(name, *value);
   }
   return notes;
 }

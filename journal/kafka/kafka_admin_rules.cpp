@@ -4,11 +4,11 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <optional>
 
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/lane_log.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -23,13 +23,6 @@ constexpr std::int64_t topic_segment_ms = std::int64_t{4} * 3'600'000;
 std::string setting_of(const KafkaTopicSettings& settings, const std::string& name) {
   const auto at = settings.find(name);
   return at == settings.end() ? "" : at->second;
-}
-
-std::optional<std::int64_t> number_in(const std::string& text) {
-  std::int64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 }  // namespace
@@ -53,8 +46,9 @@ KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings) {
   KafkaTopicSettings wanted = journal_topic_settings();
   std::erase_if(wanted, [&settings](const auto& one) {
     const std::string value = setting_of(settings, one.first);
-    return one.first == message_bytes ? number_in(value).value_or(0) >= topic_message_bytes_min
-                                      : value == one.second;
+    return one.first == message_bytes
+               ? parse_number<std::int64_t>(value).value_or(0) >= topic_message_bytes_min
+               : value == one.second;
   });
   return wanted;
 }
@@ -81,7 +75,7 @@ std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicS
         topic,
         setting_of(settings, flush_setting) == "1" ? ""
                                                    : ", and so may a power failure: set flush.messages=1"));
-  } else if (number_in(in_sync).value_or(0) < 2) {
+  } else if (parse_number<std::int64_t>(in_sync).value_or(0) < 2) {
     warnings.push_back(
         fmt::format("the journal topic {} has min.insync.replicas={} of {} replicas: a write that only one "
                     "broker has acknowledged can be lost; set it to 2",
@@ -89,7 +83,8 @@ std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicS
   }
   const std::string bytes = setting_of(settings, "segment.bytes");
   const std::string ms = setting_of(settings, "segment.ms");
-  if (number_in(bytes) > topic_segment_bytes || number_in(ms) > topic_segment_ms) {
+  if (parse_number<std::int64_t>(bytes) > topic_segment_bytes ||
+      parse_number<std::int64_t>(ms) > topic_segment_ms) {
     warnings.push_back(fmt::format(
         "the journal topic {} has segment.bytes={} and segment.ms={}, so obsolete records and erased "
         "states stay on the brokers' disks for long: set them to {} and {}",

@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <cstring>
 #include <utility>
 
 #include "journal/application_type.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -37,10 +37,7 @@ std::string note_record(std::int64_t value) { return fmt::format("{}{}", note_ma
 
 void apply_note_record(Notes& notes, const std::string& key, std::string_view value) {
   if (!value.starts_with(note_magic)) return;
-  std::int64_t number = 0;
-  const char* const end = value.data() + value.size();
-  const auto read = std::from_chars(value.data() + note_magic.size(), end, number);
-  if (read.ec == std::errc{} && read.ptr == end) notes[key] = number;
+  if (const auto number = parse_number<std::int64_t>(value.substr(note_magic.size()))) notes[key] = *number;
 }
 
 bool has_entry(const KafkaCatalog& catalog, const std::string& type, CatalogEntry entry) {

@@ -3,12 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <tuple>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::sharding {
 
@@ -113,8 +113,8 @@ Result<std::uint32_t> threshold_of(const Choice& choice) {
       return error(ErrorCode::invalid_argument,
                    "least-shards has no setting {}: its only setting is threshold", key);
     }
-    const auto read = std::from_chars(value.data(), value.data() + value.size(), threshold);
-    if (read.ec != std::errc{} || read.ptr != value.data() + value.size() || threshold == 0) {
+    threshold = parse_number<std::uint32_t>(value).value_or(0);
+    if (threshold == 0) {
       return error(ErrorCode::invalid_argument,
                    "the threshold of least-shards is {}: it must be a positive integer", value);
     }

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::engine {
 
@@ -17,13 +18,6 @@ std::string_view take_name_field(std::string_view& text) {
   return field;
 }
 
-template <class Number>
-bool take_name_number(std::string_view& text, Number& number) {
-  const std::string_view field = take_name_field(text);
-  const auto [end, failure] = std::from_chars(field.data(), field.data() + field.size(), number);
-  return failure == std::errc{} && end == field.data() + field.size();
-}
-
 }  // namespace
 
 std::string text_of(const BlockageName& name) {
@@ -34,13 +28,11 @@ std::string text_of(const BlockageName& name) {
 
 std::optional<BlockageName> parse_blockage_name(std::string_view text) {
   const auto* kind = std::ranges::find(blockage_kinds, take_name_field(text));
-  BlockageName name;
-  if (kind == blockage_kinds.end() || !take_name_number(text, name.shard.value) ||
-      !take_name_number(text, name.number) || name.number >= INT64_MAX)
-    return std::nullopt;
-  name.kind = static_cast<BlockageName::Kind>(kind - blockage_kinds.begin());
-  name.subject = text;
-  return name;
+  const auto shard = parse_number<std::uint32_t>(take_name_field(text));
+  const auto number = parse_number<std::uint64_t>(take_name_field(text));
+  if (kind == blockage_kinds.end() || !shard || !number || *number >= INT64_MAX) return std::nullopt;
+  return BlockageName{static_cast<BlockageName::Kind>(kind - blockage_kinds.begin()), ShardId{*shard},
+                      *number, std::string(text)};
 }
 
 }  // namespace shoal::engine

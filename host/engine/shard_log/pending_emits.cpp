@@ -3,7 +3,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <iterator>
 #include <span>
@@ -14,6 +13,7 @@
 #include "journal/hex.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::engine {
 
@@ -24,13 +24,10 @@ constexpr std::string_view no_sink = "no such sink is configured";
 
 // Removes and parses the number after the last slash.
 template <class Number>
-bool take_last(std::string_view& text, Number& number) {
+std::optional<Number> take_last(std::string_view& text) {
   const std::size_t slash = text.rfind('/');
-  if (slash == std::string_view::npos) return false;
-  const char* end = text.data() + text.size();
-  if (std::from_chars(text.data() + slash + 1, end, number).ptr != end) return false;
-  text = text.substr(0, slash);
-  return true;
+  if (slash == std::string_view::npos) return std::nullopt;
+  return parse_number<Number>(std::exchange(text, text.substr(0, slash)).substr(slash + 1));
 }
 
 // Such a letter is the only copy of its content, and can stay in the log if its topic rejects it.
@@ -46,9 +43,10 @@ std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record) {
   const std::optional<std::string>& value = record.headers.back().second;
   if (!value) return std::nullopt;
   std::string_view text = *value;
-  journal::EmitId id;
-  if (!take_last(text, id.index) || !take_last(text, id.sequence.value)) return std::nullopt;
-  return id;
+  const auto index = take_last<std::uint32_t>(text);
+  const auto sequence = take_last<std::uint64_t>(text);
+  if (!index || !sequence) return std::nullopt;
+  return journal::EmitId{journal::Sequence{*sequence}, *index};
 }
 
 void PendingEmits::claimed(const journal::Claimed& outcome) {

@@ -4,27 +4,20 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "host/engine/shard_tables/refused_emits.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::engine {
 namespace {
-
-template <class Number>
-std::optional<Number> parse_whole_number(std::string_view text, int base = 10) {
-  Number number{};
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  return failure == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
 
 template <class Pair>
 std::optional<Pair> parse_number_pair(std::string_view text, int first_base) {
   const std::size_t hyphen = text.find('-');
   if (hyphen == std::string_view::npos) return std::nullopt;
-  const auto first = parse_whole_number<std::uint64_t>(text.substr(0, hyphen), first_base);
-  const auto second = parse_whole_number<std::uint64_t>(text.substr(hyphen + 1));
+  const auto first = parse_number<std::uint64_t>(text.substr(0, hyphen), first_base);
+  const auto second = parse_number<std::uint64_t>(text.substr(hyphen + 1));
   return first && second ? std::optional(Pair{*first, *second}) : std::nullopt;
 }
 
@@ -54,7 +47,7 @@ std::optional<std::string_view> Letter::header(std::string_view name) const {
 }
 
 std::optional<std::int64_t> Letter::number(std::string_view name) const {
-  return parse_whole_number<std::int64_t>(header(name).value_or(""));
+  return parse_number<std::int64_t>(header(name).value_or(""));
 }
 
 void Letter::set_header(std::string_view name, std::string_view value) {

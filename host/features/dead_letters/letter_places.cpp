@@ -3,19 +3,21 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::control {
 namespace {
 
 // Consumes the separator and a number that is not negative.
-template <class Number>
+template <std::signed_integral Number>
 bool take_place_number(std::string_view& text, char separator, Number& number) {
   if (!text.starts_with(separator)) return false;
-  const auto [end, failure] = std::from_chars(text.data() + 1, text.data() + text.size(), number);
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return failure == std::errc() && number >= 0;
+  const std::string_view digits = text.substr(1, text.find_first_of("/.", 1) - 1);
+  text.remove_prefix(1 + digits.size());
+  number = parse_number<Number>(digits).value_or(-1);
+  return number >= 0;
 }
 
 std::string take_store_name(std::string_view& text) {

@@ -1,13 +1,13 @@
 #include "host/features/dead_letters/letter_topics.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <future>
 #include <utility>
 
 #include "host/kafka/producer.hpp"
 #include "host/sources/output_topics.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::control {
 namespace {
@@ -81,8 +81,7 @@ Result<std::vector<LetterTopics::Marks>> LetterTopics::read_marks(const LetterRa
   const auto take = [&](std::size_t, const kafka::ScannedRecord& record) {
     const auto marked = LetterRanges::parse(record.value);
     if (!marked || marked.value().store != ranges.store) return kafka::ScanStep::next;
-    std::int64_t newest_ms = 0;
-    std::from_chars(record.key.begin(), record.key.end(), newest_ms);
+    const std::int64_t newest_ms = parse_number<std::int64_t>(record.key).value_or(0);
     for (const auto& [partition, begin, end] : marked.value().ranges) {
       const auto range = std::ranges::find(ranges.ranges, partition, &LetterRanges::Range::partition);
       if (range != ranges.ranges.end() && begin < range->end && end > range->begin)

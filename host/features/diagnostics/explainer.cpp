@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <charconv>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -17,6 +16,7 @@
 #include "host/engine/lane.hpp"
 #include "host/process/clock.hpp"
 #include "shoal/base/bytes.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::control {
 
@@ -30,12 +30,6 @@ constexpr std::int64_t lane_reply_timeout_ms = 400;  // the other members wait f
 constexpr std::size_t names_listed_max = 8;
 constexpr double busy_share_min = 0.8;
 constexpr std::string_view parked_code = "parked_entities";
-
-std::optional<std::uint32_t> whole_number(std::string_view text) {
-  std::uint32_t number = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failure == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
 
 std::string partition_name(const LagMonitor::PartitionReport& report) {
   return fmt::format("{}/{}", report.topic, report.partition);
@@ -217,7 +211,7 @@ Result<Explainer::Subject> Explainer::resolve(const std::string& about) const {
   const std::string rest = about.substr(split + 1);
   if (about[split] == ' ')
     return resolve_entity(type->first, management::percent_decode(rest).value_or(rest));
-  const auto shard = whole_number(rest);
+  const auto shard = parse_number<std::uint32_t>(rest);
   if (shard && *shard < type->second) return Subject{Kind::shard, "", type->first, *shard};
   return error(ErrorCode::not_found, "type {0} has no shard '{1}': its shards are {0}/0 to {0}/{2}",
                type->first, rest, type->second - 1);

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <memory>
 #include <optional>
 #include <set>
@@ -16,6 +15,7 @@
 #include "host/features/inspection/lane/entity_details.hpp"
 #include "host/features/inspection/routes/inspection_routes.hpp"
 #include "journal/hex.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::control {
 
@@ -109,10 +109,10 @@ std::string hex_of(std::string_view key) {
 Result<std::string> key_of(std::string_view hex) {
   std::string key;
   for (; !hex.empty(); hex.remove_prefix(2)) {
-    std::uint8_t byte = 0;
-    if (hex.size() < 2 || std::from_chars(hex.data(), hex.data() + 2, byte, 16).ptr != hex.data() + 2)
+    const auto byte = parse_number<std::uint8_t>(hex.substr(0, 2), 16);
+    if (hex.size() < 2 || !byte)
       return error(ErrorCode::refused, "`from` is not a key in hexadecimal: pass `next` of the last page");
-    key.push_back(static_cast<char>(byte));
+    key.push_back(static_cast<char>(*byte));
   }
   return key;
 }

@@ -3,7 +3,6 @@
 #include "host/api/dead_letters.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "host/api/pending_letters.hpp"
 #include "host/features/dead_letters/routes/dead_letter_routes.hpp"
 #include "host/http/forwarding.hpp"
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
 namespace {
@@ -19,21 +19,17 @@ namespace {
 // text is "UID-NUMBER.UID-NUMBER". A host outside a cluster has the uid 0, which is omitted.
 using LetterCursor = std::map<std::uint64_t, std::uint64_t>;
 
-bool read_cursor_number(std::string_view text, std::uint64_t& number) {
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failure == std::errc() && end == text.data() + text.size();
-}
-
 Result<LetterCursor> read_cursor(std::string_view text) {
   LetterCursor cursor;
   for (;;) {
     const std::string_view part = text.substr(0, text.find('.'));
     const std::size_t dash = part.find('-');
     const bool has_uid = dash != std::string_view::npos;
-    std::uint64_t uid = 0;
-    if ((has_uid && !read_cursor_number(part.substr(0, dash), uid)) ||
-        !read_cursor_number(has_uid ? part.substr(dash + 1) : part, cursor[uid]))
+    const auto uid = parse_number<std::uint64_t>(has_uid ? part.substr(0, dash) : "0");
+    const auto number = parse_number<std::uint64_t>(has_uid ? part.substr(dash + 1) : part);
+    if (!uid || !number)
       return error(ErrorCode::invalid_argument, R"("after" must be 0, or the "last" of an earlier reply)");
+    cursor[*uid] = *number;
     if (part.size() == text.size()) return cursor;
     text.remove_prefix(part.size() + 1);
   }
