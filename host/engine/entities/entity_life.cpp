@@ -429,7 +429,7 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
   turn.entity().type = &context_.type_of(entity);
   if (context_.journal) {
     context_.direct_outputs(turn);
-    turn.durable()->set_record(nullptr);
+    turn.durable()->drop_record();
   }
   if (!context_.blocks() && !context_.guard().is_parked(entity.id())) {
     const modules::EntityType& type = context_.type_of(entity);

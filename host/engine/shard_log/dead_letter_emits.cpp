@@ -112,7 +112,7 @@ void DeadLetterEmits::record_refused(Turn& turn) const {
   if (!stage(turn, [&] { return send_record(turn, reason, stamp); })) return;
   if (needs_.takes_events && !has_record) {
     needs_.positions.stage(needs_.recorded->source(), record);
-    needs_.recorded->set_record(nullptr);
+    needs_.recorded->drop_record();
     needs_.next.letters().issue(stamp.id);
   } else {
     needs_.next.letters().issue_with_turn(stamp.id);

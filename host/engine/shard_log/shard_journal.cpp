@@ -199,14 +199,15 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
     flush();
   schedule().bytes += CommitSchedule::turn_bytes;
   turn.send_to(options_.held->open().outputs, options_.turn);
-  options_.turn->begin(tables_.reminders, appender_.turn_bytes_max());
+  // The `on_reply` of an ordered ask and a forwarded record have a record that a log has marked as processed
+  // already. Like the turn of a consumed record, they are exempt from the limit of unacknowledged tells.
+  const bool is_consumed = turn.input().is_for<PartitionOffset>();
+  const shoal_record* record = turn.abi()->record;
+  options_.turn->begin({.reminders = &tables_.reminders,
+                        .bytes_max = appender_.turn_bytes_max(),
+                        .tell_windows = is_consumed || record == nullptr ? &tables_.tells.windows() : nullptr,
+                        .record = is_consumed ? record : nullptr});
   options_.turn->rows().begin(tables_.rows, appender_.state_bytes_max());
-  if (turn.input().is_for<PartitionOffset>()) [[likely]] {
-    options_.turn->set_record(turn.abi()->record);
-  } else if (turn.abi()->record != nullptr) {
-    options_.turn->set_kept_record();
-  }
-  options_.turn->send_tells_to(tables_.tells.windows());
   return number_emits();
 }
 

@@ -227,7 +227,7 @@ class ShardJournal {
   std::uint64_t number_emits() const { return next_.number_emits(*options_.turn); }
   // `slot` points to the object of the entity that runs the turn.
   void enter(const Turn& turn, void* slot) const {
-    options_.turn->enter(*turn.entity().type, slot, options_.takes_events);
+    if (options_.takes_events) options_.turn->accept_events(*turn.entity().type, slot);
   }
   // Called before the first turn of an entity's object, once any stored state is loaded. A new entity is then
   // not stored for as long as its turns only read.

@@ -16,27 +16,28 @@ std::int64_t signed_of(std::size_t number) { return static_cast<std::int64_t>(nu
 }  // namespace
 
 std::string_view DurableTurn::emit_id(std::uint32_t index) {
-  id_.assign(log_);
-  for (const std::uint64_t number : {sequence_, std::uint64_t{emits_before_ + index}})
+  id_.assign(numbering_.log);
+  for (const std::uint64_t number : {numbering_.sequence, std::uint64_t{numbering_.emits_before + index}})
     id_.append("/").append(std::to_string(number));
   return id_;
 }
 
 shoal_status DurableTurn::persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event) {
-  if (!takes_events_ || slot_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
-  const modules::Behaviour& behaviour = type_->behaviour;
+  if (attempt_.slot == nullptr) return SHOAL_STATUS_UNSUPPORTED;
+  const modules::Behaviour& behaviour = attempt_.type->behaviour;
   if (index >= behaviour.event_count()) return SHOAL_STATUS_INVALID_ARGUMENT;
-  if (event.size > bytes_max_ - std::min(bytes_max_, bytes_.size())) return SHOAL_STATUS_TOO_LARGE;
+  if (event.size > bytes_max() - std::min(bytes_max(), bytes_.size())) return SHOAL_STATUS_TOO_LARGE;
   events_.push_back({index, bytes_.size(), event.size});
   bytes_.insert(bytes_.end(), event.data, event.data + event.size);
   const shoal_phase phase = turn.phase;
-  if (audit_ != nullptr) audit_->check();
+  if (attempt_.audit != nullptr) attempt_.audit->check();
   turn.phase = SHOAL_PHASE_APPLY;
-  const shoal_status status = behaviour.apply(slot_, index, type_->events[index].version, event);
+  const shoal_status status =
+      behaviour.apply(attempt_.slot, index, attempt_.type->events[index].version, event);
   turn.phase = phase;
-  if (audit_ != nullptr) audit_->accept();
+  if (attempt_.audit != nullptr) attempt_.audit->accept();
   if (status == SHOAL_STATUS_OK) return status;
-  has_failed_ = true;
+  attempt_.has_failed = true;
   bytes_.resize(events_.back().at);
   events_.pop_back();
   return SHOAL_STATUS_FAILED;
@@ -63,7 +64,7 @@ void DurableTurn::set_alarm(std::string_view entity, std::int64_t time_ms) {
   const auto last = std::find_if(changes_.rbegin(), changes_.rend(),
                                  [](const Change& change) { return change.name_size == 0; });
   if (last == changes_.rend()) {
-    const auto current = reminders_->find(entity, alarm_name);
+    const auto current = context_.reminders->find(entity, alarm_name);
     if (current && current->due_ms <= time_ms) return;
   } else if (last->due_ms != journal::reminder_cancelled) {
     last->due_ms = std::min(last->due_ms, time_ms);
@@ -73,37 +74,29 @@ void DurableTurn::set_alarm(std::string_view entity, std::int64_t time_ms) {
 }
 
 shoal_status DurableTurn::add_tell(std::size_t bytes) {
-  if (message_bytes_ + bytes > bytes_max_) return SHOAL_STATUS_TOO_LARGE;
-  if (record_ == nullptr && !has_kept_record_ &&
-      windows_->bytes() + message_bytes_ + bytes > tell_overdraft_bytes_max)
+  if (totals_.message_bytes + bytes > bytes_max()) return SHOAL_STATUS_TOO_LARGE;
+  if (context_.record == nullptr && context_.tell_windows != nullptr &&
+      context_.tell_windows->bytes() + totals_.message_bytes + bytes > tell_overdraft_bytes_max)
     return SHOAL_STATUS_OVERLOADED;
-  ++tells_;
-  tell_bytes_ += bytes;
-  message_bytes_ += bytes;
+  ++totals_.tells;
+  totals_.tell_bytes += bytes;
+  totals_.message_bytes += bytes;
   return SHOAL_STATUS_OK;
 }
 
 void DurableTurn::restart() {
-  audit_ = nullptr;
-  rows_.undo();
-  events_.clear();
-  changes_.resize(fired_bytes_ == 0 ? 0 : 1);
-  bytes_.resize(changes_.empty() ? 0 : changes_.front().name_size + changes_.front().content_size);
-  reminder_bytes_ = fired_bytes_;
-  tells_ = tell_bytes_ = message_bytes_ = 0;
-  needs_record_ = has_failed_ = logs_state_ = false;
-  slot_ = nullptr;
-  if (ended_ask_ != 0) end_ask(ended_ask_);
+  attempt_ = {};
+  discard_effects();
 }
 
 // `bytes` is the size of a reminder's id, name and content.
 bool DurableTurn::has_capacity(std::size_t bytes) const {
-  return bytes_.size() + reminder_bytes_ + bytes + logged_row_bytes_beside <= bytes_max_;
+  return bytes_.size() + totals_.reminder_bytes + bytes + logged_row_bytes_beside <= bytes_max();
 }
 
 // Only the last change of each reminder counts.
 bool DurableTurn::exceeds_row_budget(std::string_view entity) const {
-  if (!reminders_->is_over_budget()) return false;
+  if (!context_.reminders->is_over_budget()) return false;
   std::int64_t growth = rows_.growth();
   std::set<std::string_view> names;
   for (std::size_t index = changes_.size(); index > 0; --index) {
@@ -111,7 +104,7 @@ bool DurableTurn::exceeds_row_budget(std::string_view entity) const {
     if (!names.insert(change.name).second) continue;
     if (change.due_ms != journal::reminder_cancelled)
       growth += signed_of(reminder_bytes(entity, change.name, change.content.size()));
-    if (const auto old = reminders_->find(entity, change.name))
+    if (const auto old = context_.reminders->find(entity, change.name))
       growth -= signed_of(reminder_bytes(entity, change.name, old->content.size()));
   }
   return growth > 0;
@@ -121,7 +114,8 @@ void DurableTurn::change_reminder(std::string_view entity, const ReminderChange&
   changes_.push_back({bytes_.size(), change.name.size(), change.content.size(), change.due_ms});
   bytes_.insert(bytes_.end(), change.name.begin(), change.name.end());
   bytes_.insert(bytes_.end(), change.content.begin(), change.content.end());
-  reminder_bytes_ += entity.size() + change.name.size() + change.content.size() + logged_row_bytes_beside;
+  totals_.reminder_bytes +=
+      entity.size() + change.name.size() + change.content.size() + logged_row_bytes_beside;
 }
 
 }  // namespace shoal::engine

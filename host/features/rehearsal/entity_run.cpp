@@ -137,9 +137,8 @@ void EntityRun::destroy() {
 void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms) {
   outputs_ = {};
   outputs_.outgoing.set_ask_capacity(UINT32_MAX);
-  durable_.begin(reminders_, journal::joined_record_bytes_max);
+  durable_.begin({&reminders_, journal::joined_record_bytes_max});
   durable_.rows().begin(rows_, journal::joined_record_bytes_max);
-  durable_.set_kept_record();  // exempts tells from the limit of a shard's unacknowledged ones
   turn_.emplace(engine::Turn::Options{.sinks = &version_.sinks,
                                       .catalogue = &version_.catalogue,
                                       .record_bytes_max = version_.sample.emit_bytes_max,
@@ -255,7 +254,7 @@ DeadLetterReason EntityRun::admit(const shoal_record& record, const modules::Mes
 }
 
 shoal_status EntityRun::run_handler(shoal_bytes body, const modules::MessageType& message) {
-  durable_.enter(type_, slot_, settings_.has_events);
+  if (settings_.has_events) durable_.accept_events(type_, slot_);
   turn_->enter(SHOAL_PHASE_RECEIVE);
   return save_after(type_.behaviour.receive(slot_, turn_->abi(), message.index, body));
 }
@@ -316,7 +315,7 @@ Observation EntityRun::fire_alarm(std::size_t index) {
   reminders_.erase(entity_.id);
   shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();
   if (is_active_) {
-    durable_.enter(type_, slot_, settings_.has_events);
+    if (settings_.has_events) durable_.accept_events(type_, slot_);
     turn_->enter(SHOAL_PHASE_ALARM);
     status = save_after(type_.behaviour.on_alarm(slot_, turn_->abi()));
   }

@@ -16,7 +16,7 @@ class ConstructorTurn {
     turn_.begin(context.id, {id, OwnCall{SHOAL_PHASE_CONSTRUCT}});
     turn_.set_shard_count(context.placement->shard_count());
     if (context.policy.is_timed) turn_.set_timing(SHOAL_TIMING_UNTIMED);
-    if (context.journal) durable_.begin(context.journal->reminders(), journal::joined_record_bytes_max);
+    if (context.journal) durable_.begin({&context.journal->reminders(), journal::joined_record_bytes_max});
     turn_.send_to(context.shared_state->outputs, context.journal ? &durable_ : nullptr);
   }
 

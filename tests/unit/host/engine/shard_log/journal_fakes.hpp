@@ -108,7 +108,7 @@ class WithFakeLane : public testing::Test {
   void emit(std::string_view value) { turn_.send({0, 0, null_bytes, to_bytes(value), {}, -1}); }
   void persist(std::string_view event) {
     shoal_turn abi{};
-    recorded_.enter(*type_, &slot_, true);
+    recorded_.accept_events(*type_, &slot_);
 
     EXPECT_EQ(recorded_.persist(abi, 0, to_bytes(event)), SHOAL_STATUS_OK);
   }
@@ -140,8 +140,7 @@ class WithOpenLog : public WithFakeLane {
   void begin_turn(std::int64_t offset) {
     start_turn(offset);
     turn_.send_to(held_.open().outputs, &recorded_);
-    recorded_.begin(reminders_, SIZE_MAX);
-    recorded_.set_record(&records_.back());
+    recorded_.begin({.reminders = &reminders_, .bytes_max = SIZE_MAX, .record = &records_.back()});
     turn_.set_tag(next_.number_emits(recorded_));
   }
 

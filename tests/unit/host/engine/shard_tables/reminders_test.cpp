@@ -235,7 +235,7 @@ class ReminderBoundsTest : public testing::Test {
     EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
     begin();
   }
-  void begin() { turn_.begin(reminders_, 1024 * 1024); }
+  void begin() { turn_.begin({&reminders_, 1024 * 1024}); }
   shoal_status set(const std::string& name, std::string_view payload = {}) {
     const shoal_reminder reminder{sizeof(reminder),         0, to_bytes(std::string_view(name)), 10, 0,
                                   {1, 0, to_bytes(payload)}};
