@@ -104,6 +104,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     outputs/message_router.cpp
     outputs/message_sender.cpp
     outputs/output_issues.cpp
+    outputs/outflow.cpp
     outputs/output_sender.cpp
     outputs/record_holds.cpp
     outputs/remote_router.cpp

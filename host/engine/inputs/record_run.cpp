@@ -11,6 +11,7 @@
 #include "host/engine/partitions/pending_forwards.hpp"
 #include "host/engine/partitions/record_preparer.hpp"
 #include "host/engine/turns/dead_letter_record.hpp"
+#include "host/engine/turns/forwarded_record.hpp"
 #include "host/engine/turns/record_time.hpp"
 #include "host/engine/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
@@ -20,11 +21,16 @@ namespace shoal::engine {
 namespace {
 
 // The shard's log has the record already: it is not run again.
-bool is_replayed(const LanePartition& partition, Offset offset) {
-  if (offset >= partition.replayed_up_to()) return false;
-  const auto* position =
-      partition.shard().journal()->positions().find(partition.source_number(), partition.plan().partition);
+[[gnu::always_inline]] inline bool is_replayed(const LanePartition& partition, Offset offset) {
+  const ShardJournal* journal = partition.shard().journal();
+  if (journal == nullptr || offset >= partition.replayed_up_to()) return false;
+  const auto* position = journal->positions().find(partition.source_number(), partition.plan().partition);
   return position != nullptr && position->holds(offset);
+}
+
+// In a durable shard, only the commit of the turn holds its record. Call it once for each turn.
+[[gnu::always_inline]] inline std::uint32_t holds_of_record(LaneContext& ctx, const Shard& shard) {
+  return shard.is_durable() ? 1 : holds_of_turn(ctx, shard);
 }
 
 PartitionTime::Now now_for_judging(const LaneContext& ctx, const Shard& shard) {
@@ -174,55 +180,77 @@ bool RecordRun::run_batch() {
   return true;
 }
 
+// The path of a record, with one stage on each line. A stage that ends the path has dealt with the record.
 [[gnu::always_inline]] inline void RecordRun::run_record(LanePartition& partition, shoal_record& record,
                                                          Heading heading) {
-  SourceReader& reader = *running_->reader;
-  const ShardJournal* journal = partition.shard().journal();
-  if (journal != nullptr && is_replayed(partition, Offset{record.offset})) return skip_replayed(record);
+  if (is_replayed(partition, Offset{record.offset})) return skip_replayed(record);
   if (!partition.shard().may<Work::consumed_record>()) [[unlikely]]
     return rewind_before(record);
   const std::uint64_t tag = tag_of(partition.origin(), partition.ledger().next_ticket().value);
   TurnResult result;
-  if (reader.preparer() != nullptr) {
-    const auto prepared = prepare(record, heading, tag);
-    if (!prepared) return;
-    result = *prepared;
-  }
+  if (running_->reader->preparer() != nullptr && !prepare(record, heading, tag, result)) return;
   if (partition.time() != nullptr) result = judge_time(record, tag, result);
-  // An active entity is in the right shard, so its records skip this check.
-  if (heading.entity == nullptr && result.reason == DeadLetterReason::none && forward(record, heading.hash))
-    return;
-  if (result.reason == DeadLetterReason::none && running_->has_crashing &&
-      partition.shard().guard().has_crashed(partition.shard().id_of(record), record)) [[unlikely]] {
-    result = refuse(record, tag, DeadLetterReason::crashed, why_crashed);
-  } else if (result.reason == DeadLetterReason::none) {
-    result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
-    if (running_->watches_order && result.reason == DeadLetterReason::none) [[unlikely]]
-      ctx_.watch_order(partition.shard(), heading.hash, partition.source_number(), record);
-  }
-  RecordEnd end = RecordEnd::done;
-  std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;
-  if (result.reason != DeadLetterReason::none) [[unlikely]] {
-    if (result.reason == DeadLetterReason::misplaced_key && forward(record, heading.hash)) return;
-    if (result.reason == DeadLetterReason::misplaced_key &&
-        reader.plan().misplaced != config::MisplacedRecords::refuse &&
-        !partition.is_skipped(Offset{record.offset}))
-      return stop_before(record);
-    if (result.reason == DeadLetterReason::misplaced_key &&
-        reader.plan().misplaced == config::MisplacedRecords::forward)
-      ctx_.turn.set_error("the record was skipped instead of being forwarded to its shard: replay it");
-    end = RecordEnd::dead_letter;
-    outputs += add_dead_letter(reader, partition, result.reason);
-  } else if (result.retained) [[unlikely]] {
-    ++outputs;
+  if (result.reason != DeadLetterReason::none) [[unlikely]]
+    return reject(record, heading.hash, result);
+  if (heading.entity == nullptr && forward(record, heading.hash)) return;  // an active entity is in its shard
+  result = deliver(partition, record, heading, tag);
+  if (result.reason != DeadLetterReason::none) [[unlikely]]
+    return reject(record, heading.hash, result);
+  accept(partition, record, result);
+}
+
+// Runs the record's turn, or queues the record at its entity, unless it has crashed a host before.
+[[gnu::always_inline]] inline TurnResult RecordRun::deliver(LanePartition& partition,
+                                                            const shoal_record& record,
+                                                            const Heading& heading, std::uint64_t tag) {
+  Shard& shard = partition.shard();
+  if (running_->has_crashing && shard.guard().has_crashed(shard.id_of(record), record)) [[unlikely]]
+    return refuse(record, tag, DeadLetterReason::crashed, why_crashed);
+  const TurnResult result =
+      heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
+  if (running_->watches_order && result.reason == DeadLetterReason::none) [[unlikely]]
+    ctx_.watch_order(shard, heading.hash, partition.source_number(), record);
+  return result;
+}
+
+// A record that waits in its entity's mailbox has one more hold, which `settle` releases.
+[[gnu::always_inline]] inline void RecordRun::accept(LanePartition& partition, const shoal_record& record,
+                                                     TurnResult result) {
+  std::uint32_t holds = holds_of_record(ctx_, partition.shard());
+  if (result.retained) [[unlikely]] {
+    ++holds;
     partition.retain(payload_bytes(record));
     if (ctx_.turn.stashes()) partition.note_stash();
   }
   note_arrival(ctx_, partition.shard(), to_view(entity_id_of(record)), result);
-  const Ticket ticket = partition.ledger().add(Offset{record.offset}, outputs, end);
-  if (journal != nullptr) [[unlikely]]
-    partition.shard().journal()->hold_record(partition.origin(), ticket);
-  if (outputs == 0) reader.finished(partition, end);
+  add_to_ledger(partition, record, holds, RecordEnd::done);
+}
+
+// The record finishes when its last hold is released.
+[[gnu::always_inline]] inline void RecordRun::add_to_ledger(LanePartition& partition,
+                                                            const shoal_record& record, std::uint32_t holds,
+                                                            RecordEnd end) {
+  const Ticket ticket = partition.ledger().add(Offset{record.offset}, holds, end);
+  if (ShardJournal* journal = partition.shard().journal()) [[unlikely]]
+    journal->hold_record(partition.origin(), ticket);
+  if (holds == 0) running_->reader->finished(partition, end);
+}
+
+// Makes the record a dead letter. A misplaced one may be forwarded, or stop its partition, instead.
+void RecordRun::reject(const shoal_record& record, std::uint64_t hash, TurnResult result) {
+  LanePartition& partition = *running_->partition;
+  std::uint32_t holds = holds_of_record(ctx_, partition.shard());
+  if (result.reason == DeadLetterReason::misplaced_key) {
+    if (forward(record, hash)) return;
+    const config::MisplacedRecords policy = running_->reader->plan().misplaced;
+    if (policy != config::MisplacedRecords::refuse && !partition.is_skipped(Offset{record.offset}))
+      return stop_before(record, std::string(ctx_.turn.error()));
+    if (policy == config::MisplacedRecords::forward)
+      ctx_.turn.set_error("the record was skipped instead of being forwarded to its shard: replay it");
+  }
+  holds += outflow_.add_dead_letter(*running_->reader, partition, result.reason);
+  note_arrival(ctx_, partition.shard(), to_view(entity_id_of(record)), result);
+  add_to_ledger(partition, record, holds, RecordEnd::dead_letter);
 }
 
 // The record still advances the watermark, by which the following ones are judged.
@@ -262,21 +290,23 @@ TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const 
   return refuse(record, tag, reason, error);
 }
 
-// Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
-// record is a dead letter.
-std::optional<TurnResult> RecordRun::prepare(shoal_record& record, Heading& heading, std::uint64_t tag) {
+// Returns false if the partition now waits before the record. Sets `result` if the record is a dead letter.
+bool RecordRun::prepare(shoal_record& record, Heading& heading, std::uint64_t tag, TurnResult& result) {
   const Shard& shard = *heading.shard;
   const Prepared prepared = preparations_.prepare(*running_->reader, *running_->partition, record);
   if (prepared.must_wait) {
     wait_before(record, prepared.why);
-    return std::nullopt;
+    return false;
   }
-  if (!prepared.is_ready()) return refuse(record, tag, prepared.reason, prepared.why);
+  if (!prepared.is_ready()) {
+    result = refuse(record, tag, prepared.reason, prepared.why);
+    return true;
+  }
   if (const MessageNumber message = message_of(record, running_->reader->plan().message);
       message != running_->message->number)
     running_->message = &shard.generations().known().message(message);
   if (!is_null(record.entity_id)) heading = {heading.shard, hash_of(shard.id_of(record)), nullptr};
-  return TurnResult{};
+  return true;
 }
 
 void RecordRun::wait_before(const shoal_record& record, std::string_view why) {
@@ -292,11 +322,10 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
   LanePartition& partition = *running_->partition;
   const Shard& shard = partition.shard();
   const std::string_view id = shard.id_of(record);
-  const Offset offset{record.offset};
   if (source.misplaced != config::MisplacedRecords::forward || !is_entity_id(id, shard.placement()))
     return false;
   const ShardId receiver = shard.placement().place(to_bytes(id));
-  if (receiver == shard.id() || partition.is_skipped(offset)) return false;
+  if (receiver == shard.id() || partition.is_skipped(Offset{record.offset})) return false;
   const auto letters = output_of_letter(partition.plan(), record);
   const std::size_t bytes_max = shard.journal()->forwarder().bytes_max();
   encode_forwarded_record(
@@ -308,14 +337,13 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
   restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
   const std::size_t bytes = id.size() + forward_body_.size();
   if (bytes > bytes_max) {
-    partition.give_back(offset, cut_batch());
-    partition.set_misplaced(offset);
-    running_->reader->block(
-        partition,
+    stop_before(
+        record,
         fmt::format(
             "the record at offset {} must be forwarded to shard {}, but has {} bytes, which exceeds {}, or "
             "make the record a dead letter with 'shoal skip {}', and replay that",
-            offset.value, receiver.value, bytes, shard.journal()->log().describe_limit(), shard.type().name));
+            record.offset, receiver.value, bytes, shard.journal()->log().describe_limit(),
+            shard.type().name));
   } else if (shard.tells().windows().forward_bytes() >= forward_overdraft_bytes_max) {
     rewind_batch();  // back-pressure acts only between batches
   } else {
@@ -347,7 +375,7 @@ void RecordRun::send_forward(const shoal_record& record, std::uint64_t hash, Sha
                                   .tell = &mark,
                                   .sender_id = tell.sender_id});
   count_forward(partition, Offset{record.offset});
-  journal.hold_record(partition.origin(), partition.ledger().add(Offset{record.offset}, 1, RecordEnd::done));
+  add_to_ledger(partition, record, 1, RecordEnd::done);
 }
 
 // Leaves the current record and all following ones in Kafka, so that no partition of a join gets ahead.
@@ -394,10 +422,10 @@ void RecordRun::rewind_before(const shoal_record& record) {
 }
 
 // Stops the partition before the record, as if it and the following ones had not been consumed.
-void RecordRun::stop_before(const shoal_record& record) {
+void RecordRun::stop_before(const shoal_record& record, std::string why) {
   running_->partition->give_back(Offset{record.offset}, cut_batch());
   running_->partition->set_misplaced(Offset{record.offset});
-  running_->reader->block(*running_->partition, std::string(ctx_.turn.error()));
+  running_->reader->block(*running_->partition, std::move(why));
 }
 
 Input RecordRun::input_of(const shoal_record& record, std::uint64_t tag) const {
@@ -410,45 +438,6 @@ TurnResult RecordRun::refuse(const shoal_record& record, std::uint64_t tag, Dead
                              std::string_view why) {
   running_->partition->shard().begin(ctx_.turn, input_of(record, tag));
   return ctx_.turn.refuse(reason, why);
-}
-
-// Sends the turn's record to the dead-letter topic, if there is one. Returns the number of holds on it.
-std::uint32_t RecordRun::add_dead_letter(const SourceReader& reader, const LanePartition& partition,
-                                         DeadLetterReason reason) {
-  const Input& input = ctx_.turn.input();
-  const shoal_record& record = *input.record();
-  const std::uint64_t tag = input.tag();
-  const modules::KnownType& type = partition.shard().generations().known();
-  const bool has_format = !reader.plan().preparation.format.empty();
-  if (const auto framing = framing_error(record.value);
-      framing && reason == DeadLetterReason::undecodable && !has_format)
-    ctx_.turn.set_error(*framing);
-  outflow_.messages().dead_letters().add(input, {.type = type.name,
-                                                 .message = type.message(*input.message_number()).name,
-                                                 .reason = reason,
-                                                 .detail = ctx_.turn.error(),
-                                                 .source = reader.plan().name,
-                                                 .has_format = has_format});
-  ShardJournal* journal = partition.shard().journal();
-  if (journal != nullptr && journal->dead_letters().add(ctx_.turn, reason)) return 0;
-  const auto output = output_of_letter(partition.plan(), record);
-  if (!output) return 0;
-  if (journal != nullptr)
-    journal->add_part(ctx_.turn);  // it reveals the shard's state, so it waits for the commit
-  Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
-  const LetterStamp stamp = journal != nullptr ? journal->dead_letters().add_oversized(ctx_.turn, tag)
-                                               : LetterStamp{partition.shard().requests().letters().unsettled(
-                                                                 derive_letter_id(record, type.number)),
-                                                             ctx_.next_letter_order()};
-  DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
-  const OutboxRecord sent = letter.to(*output, tag);
-  if (!outbox.add(sent)) {
-    outflow_.outputs().retained().add(with_output(tag, *output),
-                                      kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
-                                      {.reason = "it exceeds the size of the host's output buffer",
-                                       .too_large = !fits(sent, outbox_bytes_max)});
-  }
-  return 1;
 }
 
 void RecordRun::abandon(const Shard& shard) {
@@ -464,8 +453,7 @@ bool RecordRun::resume(const Shard& shard, const Input& input) {
 // The record had one hold in its ledger. From now on, its turn's emits or its turn's commit hold it instead.
 void RecordRun::settle(Shard& shard, const Input& input, const TurnResult& result) {
   note_plain_tells(shard);
-  const bool is_durable = shard.is_durable();
-  std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
+  std::uint32_t holds = holds_of_record(ctx_, shard);
   SourceReader* reader = ctx_.origin_of(input.tag()).reader;
   LanePartition* partition = ctx_.origin_of(input.tag()).partition;
   if (partition == nullptr) return;
@@ -474,10 +462,10 @@ void RecordRun::settle(Shard& shard, const Input& input, const TurnResult& resul
   RecordEnd end = RecordEnd::done;
   if (result.reason != DeadLetterReason::none) {
     end = RecordEnd::dead_letter;
-    outputs += add_dead_letter(*reader, *partition, result.reason);
+    holds += outflow_.add_dead_letter(*reader, *partition, result.reason);
   }
-  partition->ledger().more(ticket, outputs, end);
-  if (is_durable) {
+  partition->ledger().more(ticket, holds, end);
+  if (shard.is_durable()) {
     partition->shard().journal()->positions().sum_up_record();
     partition->shard().journal()->hold_record(partition->origin(), ticket);
   }

@@ -72,21 +72,25 @@ class RecordRun {
     if (ctx_.turn.take_plain_tells()) shard.flags().sends_plain_tells = true;
   }
   void run_record(LanePartition& partition, shoal_record& record, Heading heading);
-  std::optional<TurnResult> prepare(shoal_record& record, Heading& heading, std::uint64_t tag);
+  TurnResult deliver(LanePartition& partition, const shoal_record& record, const Heading& heading,
+                     std::uint64_t tag);
+  void accept(LanePartition& partition, const shoal_record& record, TurnResult result);
+  void add_to_ledger(LanePartition& partition, const shoal_record& record, std::uint32_t holds,
+                     RecordEnd end);
   void skip_replayed(shoal_record& record);
+  bool prepare(shoal_record& record, Heading& heading, std::uint64_t tag, TurnResult& result);
   TurnResult judge_time(shoal_record& record, std::uint64_t tag, const TurnResult& prepared);
-  void wait_before(const shoal_record& record, std::string_view why);
   bool forward(const shoal_record& record, std::uint64_t hash);
   void send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver);
+  void reject(const shoal_record& record, std::uint64_t hash, TurnResult result);
+  void wait_before(const shoal_record& record, std::string_view why);
   void rewind_batch();
   std::size_t cut_batch();
   void rewind_before(const shoal_record& record);
-  void stop_before(const shoal_record& record);
+  void stop_before(const shoal_record& record, std::string why);
   Input input_of(const shoal_record& record, std::uint64_t tag) const;
   TurnResult refuse(const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why);
-  std::uint32_t add_dead_letter(const SourceReader& reader, const LanePartition& partition,
-                                DeadLetterReason reason);
 
   LaneContext& ctx_;
   Outflow& outflow_;

@@ -6,6 +6,7 @@
 // Only that lane, which owns the object, uses it.
 
 #include <cstddef>
+#include <cstdint>
 
 #include "host/engine/outputs/capacity.hpp"
 #include "host/engine/outputs/durable_batches.hpp"
@@ -38,6 +39,9 @@ class Outflow {
   DurableBatches& batches() { return batches_; }
   StoreBacklog& backlog() { return backlog_; }
 
+  // Sends the turn's Kafka record to the dead-letter topic, if there is one. Returns the number of its holds.
+  std::uint32_t add_dead_letter(const SourceReader& reader, const LanePartition& partition,
+                                DeadLetterReason reason);
   // Releases the buffered outputs of the turns.
   void release() {
     if (ctx_.log != nullptr) batches_.submit();
