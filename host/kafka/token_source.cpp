@@ -1,11 +1,8 @@
 #include "host/kafka/token_source.hpp"
 
-#include <poll.h>
 #include <sodium.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 
 #include "host/api/issue_text.hpp"
@@ -64,20 +61,6 @@ std::string last_line(std::string_view errors, std::string_view output) {
   return line;
 }
 
-// Appends what the descriptor has, and keeps a little more than the last `token_bytes_max` bytes. At the end
-// of the stream, the descriptor is no longer polled.
-void read_output(pollfd& from, std::string& text) {
-  std::array<char, 16'384> buffer{};
-  for (std::size_t total = 0; from.fd >= 0 && total <= token_bytes_max;) {
-    const ssize_t count = ::read(from.fd, buffer.data(), buffer.size());
-    if (count == 0) from.fd = -1;
-    if (count <= 0) break;
-    text.append(buffer.data(), static_cast<std::size_t>(count));
-    total += static_cast<std::size_t>(count);
-  }
-  if (text.size() > 2 * token_bytes_max) text.erase(0, text.size() - 2 * token_bytes_max);
-}
-
 Result<std::string> output_of(const std::vector<std::string>& command, std::chrono::milliseconds timeout,
                               const std::function<bool()>& goes_on) {
   // The shell searches PATH, and separates stderr from stdout.
@@ -87,23 +70,24 @@ Result<std::string> output_of(const std::vector<std::string>& command, std::chro
   const auto started = process::ChildProcess::start("/bin/sh", std::move(arguments));
   if (!started)
     return error(ErrorCode::failed, "kafka.token_command cannot start: {}", started.error().message);
-  const process::ChildProcess& child = *started.value();
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-  std::array<pollfd, 2> streams{{{child.output(), POLLIN, 0}, {child.channel(), POLLIN, 0}}};
+  process::ChildProcess& child = *started.value();
+  child.set_timeout(timeout);
+  std::string_view unsent;
   std::string output;
   std::string errors;
-  std::optional<std::string> ending;
-  while (!ending && goes_on() && std::chrono::steady_clock::now() < deadline) {
-    ::poll(streams.data(), streams.size(), 20);
-    ending = child.ending();
-    read_output(streams[0], output);
-    read_output(streams[1], errors);
+  process::ChildStep step;
+  while (!step.ending && !step.is_late && goes_on()) {
+    step = child.exchange(unsent, errors, output, std::chrono::milliseconds(20));
+    // More than `token_bytes_max` is kept, so that a longer output is refused instead of truncated.
+    for (std::string* text : {&output, &errors})
+      text->erase(0, text->size() - std::min(text->size(), 2 * token_bytes_max));
   }
-  if (ending && child.has_succeeded()) return output;
+  if (step.ending && child.has_succeeded()) return output;
   const std::string line = last_line(errors, without_space(output));
-  return error(ErrorCode::failed, "kafka.token_command {}{}{}",
-               ending ? "ended " + *ending : fmt::format("did not end within {} ms", timeout.count()),
-               line.empty() ? "" : ": ", line);
+  return error(
+      ErrorCode::failed, "kafka.token_command {}{}{}",
+      step.ending ? "ended " + *step.ending : fmt::format("did not end within {} ms", timeout.count()),
+      line.empty() ? "" : ": ", line);
 }
 
 }  // namespace

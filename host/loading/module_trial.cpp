@@ -1,14 +1,9 @@
 #include "host/loading/module_trial.hpp"
 
 #include <fmt/core.h>
-#include <poll.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
 #include <cstdint>
 #include <cstdlib>
 #include <optional>
@@ -21,7 +16,6 @@
 #include "host/loading/sink_writers.hpp"
 #include "host/modules/generation.hpp"
 #include "host/process/child_process.hpp"
-#include "host/process/clock.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
 
@@ -36,7 +30,7 @@ constexpr std::size_t trial_arguments_min = 5;
 // The parent sends the settings, and the child its answer, each preceded by its length.
 
 constexpr std::int64_t trial_timeout_ms = 30'000;
-constexpr int trial_poll_ms = 10;
+constexpr std::chrono::milliseconds trial_poll_interval{10};
 constexpr std::size_t answer_bytes_max = 4 * 1024 * 1024;
 constexpr std::size_t output_bytes_max = 600;
 
@@ -145,14 +139,6 @@ Result<TriedModule> map_in_child(std::span<char*> arguments, std::string_view se
   return TriedModule{generation->id(), generation->version()};
 }
 
-// Reads at most one pipe buffer per call, and keeps only the first `bytes_max` bytes in `text`.
-void read_available(int descriptor, std::string& text, std::size_t bytes_max) {
-  std::array<char, 65'536> buffer{};
-  const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
-  if (count > 0)
-    text.append(buffer.data(), std::min(static_cast<std::size_t>(count), bytes_max - text.size()));
-}
-
 std::string encode_answer(const Result<TriedModule>& tried) {
   if (tried) return Codec::encode(TrialAnswer{tried.value()}, trial_fields);
   const Error& why = tried.error();
@@ -166,20 +152,6 @@ Result<TriedModule> read_trial_answer(std::string_view bytes) {
   const TrialAnswer& answer = read.value();
   if (answer.tried) return *answer.tried;
   return error(answer.is_transient ? ErrorCode::unavailable : ErrorCode::refused, answer.reason);
-}
-
-// Sends as much as the socket takes, and removes that from `bytes`. Returns false if the socket has failed.
-bool send_available(int descriptor, std::string& bytes) {
-  const ssize_t count = ::send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-  if (count > 0) bytes.erase(0, static_cast<std::size_t>(count));
-  return count >= 0 || errno == EAGAIN || errno == EINTR;
-}
-
-// Returns false if the other side has closed the socket.
-bool wait_for(int descriptor, short event) {
-  pollfd waiting{descriptor, event, 0};
-  ::poll(&waiting, 1, trial_poll_ms);
-  return (waiting.revents & (POLLHUP | POLLERR | POLLNVAL)) == 0;
 }
 
 Error trial_failure(const Trial& trial, const std::string& ending, std::string output) {
@@ -217,23 +189,19 @@ Result<TriedModule> try_module(const Trial& trial) {
     return error(ErrorCode::unavailable, "{}cannot start the child process that test-loads the module: {}",
                  modules::about_file(trial.source), started.error().message);
   }
-  const process::ChildProcess& child = *started.value();
-  std::string input = framed(trial.settings);
+  process::ChildProcess& child = *started.value();
+  const std::string input = framed(trial.settings);
+  std::string_view unsent = input;
   std::string answer;
   std::string output;
   const std::int64_t timeout_ms = std::min(trial.load_timeout_ms, trial_timeout_ms);
-  const std::int64_t deadline_ms = process::steady_ms() + timeout_ms;
-  while (process::steady_ms() < deadline_ms) {
-    const std::optional<std::string> ending = child.ending();  // checked first: output is complete on exit
-    const std::size_t answered = answer.size();
-    if (!input.empty()) send_available(child.channel(), input);
-    read_available(child.channel(), answer, answer_bytes_max);
-    read_available(child.output(), output, output_bytes_max);
+  child.set_timeout(std::chrono::milliseconds(timeout_ms));
+  for (process::ChildStep step; !step.is_late;) {
+    step = child.exchange(unsent, answer, output, trial_poll_interval);
+    answer.resize(std::min(answer.size(), answer_bytes_max));
+    output.resize(std::min(output.size(), output_bytes_max));
     if (const std::optional<std::string> whole = unframed(answer)) return read_trial_answer(*whole);
-    if (ending && answer.size() == answered)
-      return trial_failure(trial, fmt::format("ended {}", *ending), std::move(output));
-    std::array<pollfd, 2> waiting{pollfd{child.channel(), POLLIN, 0}, pollfd{child.output(), POLLIN, 0}};
-    ::poll(waiting.data(), waiting.size(), trial_poll_ms);
+    if (step.ending) return trial_failure(trial, "ended " + *step.ending, std::move(output));
   }
   if (!trial.settings.empty() && timeout_ms < trial.load_timeout_ms)
     return error(ErrorCode::deadline, "{}its init is still running", modules::about_file(trial.source));
@@ -257,13 +225,10 @@ void try_module_if_asked(int argument_count, char** arguments) {
   std::string input;
   while (!unframed(input)) {
     // The host may have died before it armed the lifeline, which it does before it sends anything.
-    if (!wait_for(process::channel_in_child, POLLIN)) std::_Exit(process::exit_failed);
-    read_available(process::channel_in_child, input, SIZE_MAX);
+    if (!process::receive_from_parent(input)) std::_Exit(process::exit_failed);
   }
-  std::string answer = framed(encode_answer(map_in_child(all, *unframed(input))));
-  while (!answer.empty() && send_available(process::channel_in_child, answer))
-    wait_for(process::channel_in_child, POLLOUT);
-  std::_Exit(answer.empty() ? process::exit_ok : process::exit_failed);
+  const std::string answer = framed(encode_answer(map_in_child(all, *unframed(input))));
+  std::_Exit(process::send_to_parent(answer) ? process::exit_ok : process::exit_failed);
 }
 
 }  // namespace shoal::control

@@ -5,9 +5,12 @@
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -24,6 +27,8 @@ namespace {
 
 constexpr int lifeline_in_child = channel_in_child + 1;
 constexpr std::int64_t end_timeout_ms = 2'000;  // a killed process may hang in the kernel
+// If a step takes this much longer than its wait, this process was paused.
+constexpr std::chrono::milliseconds pause_min{100};
 
 Error not_started(int number) {
   return error(ErrorCode::unavailable, std::generic_category().message(number));
@@ -140,11 +145,30 @@ void keep_ended_children() {
   if (::sigaction(SIGCHLD, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) ::signal(SIGCHLD, SIG_DFL);
 }
 
+// Appends everything that the kernel has buffered. Returns false at the end of the stream.
+bool read_buffered(int descriptor, std::string& bytes) {
+  int buffered = 0;
+  ::ioctl(descriptor, FIONREAD, &buffered);
+  const std::size_t size = bytes.size();
+  bytes.resize(size + static_cast<std::size_t>(std::max(buffered, 1)));
+  const ssize_t count = ::read(descriptor, &bytes[size], bytes.size() - size);
+  bytes.resize(size + static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+  return count > 0 || (count < 0 && (errno == EAGAIN || errno == EINTR));
+}
+
+// Removes what the socket accepts from `bytes`. Returns false if the other end is closed.
+bool send_part(int descriptor, std::string_view& bytes) {
+  const ssize_t count = ::send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
+  return count >= 0 || errno == EAGAIN || errno == EINTR;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem::path& program,
                                                           std::vector<std::string> arguments,
-                                                          Environment environment) {
+                                                          Environment environment,
+                                                          const std::vector<std::string>& variables) {
   keep_ended_children();
   SHOAL_TRY(channel, make_sockets());
   SHOAL_TRY(output, make_pipe(reading_end));
@@ -155,7 +179,9 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
   spawning.give(channel, channel_in_child);
   spawning.give(lifeline, lifeline_in_child);
   std::unique_ptr<ChildProcess> child(new ChildProcess());
-  SHOAL_TRY(id, spawning.spawn(program, std::move(arguments), environment_of_child(environment)));
+  std::vector<std::string> entries = environment_of_child(environment);
+  entries.insert(entries.begin(), variables.begin(), variables.end());
+  SHOAL_TRY(id, spawning.spawn(program, std::move(arguments), std::move(entries)));
   child->id_ = id;
   child->channel_ = std::move(channel.ours);
   child->output_ = std::move(output.ours);
@@ -181,6 +207,34 @@ ChildProcess::~ChildProcess() {
     if (ended == 0) ::poll(nullptr, 0, 1);
   }
 }
+
+void ChildProcess::set_timeout(std::chrono::milliseconds timeout) {
+  timeout_ = timeout;
+  elapsed_ = {};
+  counted_until_ = std::chrono::steady_clock::now();
+}
+
+ChildStep ChildProcess::exchange(std::string_view& unsent, std::string& received, std::string& output,
+                                 std::chrono::milliseconds wait) {
+  if (!unsent.empty() && !send_part(channel_.number(), unsent)) unsent = {};
+  const short events = unsent.empty() ? POLLIN : POLLIN | POLLOUT;
+  std::array watched{pollfd{is_channel_open_ ? channel_.number() : -1, events, 0},
+                     pollfd{is_output_open_ ? output_.number() : -1, POLLIN, 0}};
+  ::poll(watched.data(), watched.size(), static_cast<int>(wait.count()));
+  const auto now = std::chrono::steady_clock::now();
+  const auto taken = now - std::exchange(counted_until_, now);
+  elapsed_ += taken < wait + pause_min ? taken : wait;
+  // The streams are read last, so that they have everything from before the exit or the timeout.
+  ChildStep step{.ending = ending(),
+                 .is_late = std::chrono::floor<std::chrono::milliseconds>(elapsed_) >= timeout_};
+  const std::size_t size = received.size();
+  is_channel_open_ = is_channel_open_ && read_buffered(channel_.number(), received);
+  is_output_open_ = is_output_open_ && read_buffered(output_.number(), output);
+  step.received_bytes = received.size() - size;
+  return step;
+}
+
+void ChildProcess::finish_sending() const { ::shutdown(channel_.number(), SHUT_WR); }
 
 std::optional<std::string> ChildProcess::ending() const {
   siginfo_t info{};
@@ -209,6 +263,18 @@ std::uint64_t ChildProcess::memory_bytes() const {
     kib += parse_number<std::uint64_t>(line.substr(line.find_last_of(" \t") + 1)).value_or(0);
   }
   return kib * 1024;
+}
+
+bool receive_from_parent(std::string& received) {
+  for (const std::size_t size = received.size(); received.size() == size;) {
+    if (!read_buffered(channel_in_child, received)) return false;
+  }
+  return true;
+}
+
+bool send_to_parent(std::string_view bytes) {
+  while (!bytes.empty() && send_part(channel_in_child, bytes)) continue;
+  return bytes.empty();
 }
 
 }  // namespace shoal::process

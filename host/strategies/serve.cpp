@@ -5,15 +5,14 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
 #include <string>
+#include <utility>
 
 #include "host/modules/config_view.hpp"
 #include "host/modules/generation.hpp"
@@ -42,27 +41,22 @@ class HostChannel {
     if (::getpid() != own_id_) std::_Exit(process::exit_ok);  // a fork of the strategy returned here too
     std::string bytes;
     append_frame(bytes, exchange_, text);
-    for (std::size_t done = 0; done < bytes.size();)
-      done += transferred(
-          ::send(process::channel_in_child, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL));
+    if (!process::send_to_parent(bytes)) std::_Exit(process::exit_failed);
   }
 
  private:
-  static std::size_t transferred(ssize_t count) {
-    if (count < 0 && errno == EINTR) return 0;
-    if (count <= 0) std::_Exit(process::exit_failed);
-    return static_cast<std::size_t>(count);
-  }
-
-  static std::string read(std::size_t count) {
-    std::string bytes(count, '\0');
-    for (std::size_t done = 0; done < count;)
-      done += transferred(::recv(process::channel_in_child, bytes.data() + done, count - done, 0));
+  std::string read(std::size_t count) {
+    while (unread_.size() < count) {
+      if (!process::receive_from_parent(unread_)) std::_Exit(process::exit_failed);
+    }
+    std::string bytes = std::exchange(unread_, unread_.substr(count));
+    bytes.resize(count);
     return bytes;
   }
 
   const pid_t own_id_ = ::getpid();
   std::uint64_t exchange_ = 0;
+  std::string unread_;
 };
 
 void prepare_process() {

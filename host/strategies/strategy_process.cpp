@@ -1,12 +1,6 @@
 #include "host/strategies/strategy_process.hpp"
 
 #include <fmt/core.h>
-#include <poll.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
-#include <array>
-#include <cerrno>
 
 #include "host/process/clock.hpp"
 #include "host/strategies/frame.hpp"
@@ -18,25 +12,10 @@ namespace shoal::strategies {
 
 namespace {
 
-constexpr int watch_interval_ms = 2;            // a process allocates at most about 10 MiB in this time
-constexpr std::size_t read_bytes_max = 65'536;  // per read; the capacity of a pipe
+constexpr int watch_interval_ms = 2;  // a process allocates at most about 10 MiB in this time
+constexpr std::size_t burst_bytes_min = 65'536;
 constexpr std::size_t last_words_bytes_max = 200;
 constexpr const char* garbage = "it sent the host an invalid response";
-
-// Returns false if the other end is closed.
-bool read_more(int descriptor, std::string& bytes) {
-  std::array<char, read_bytes_max> chunk;
-  const ssize_t count = ::read(descriptor, chunk.data(), chunk.size());
-  if (count > 0) bytes.append(chunk.data(), static_cast<std::size_t>(count));
-  return count > 0 || (count < 0 && (errno == EAGAIN || errno == EINTR));
-}
-
-// Returns the unsent part of `bytes`, or an empty view if the other end is closed.
-std::string_view send_more(int descriptor, std::string_view bytes) {
-  const ssize_t count = ::send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-  if (count >= 0) return bytes.substr(static_cast<std::size_t>(count));
-  return errno == EAGAIN || errno == EINTR ? bytes : std::string_view();
-}
 
 enum class Received { part, whole, nonsense };
 
@@ -104,28 +83,19 @@ StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_v
   for (const std::string_view text : texts) append_frame(request, number, text);
   std::string_view unsent = request;
   std::string reply;
-  std::array<pollfd, 2> watched{pollfd{child_->channel(), 0, 0}, pollfd{child_->output(), POLLIN, 0}};
-  auto& [channel, output] = watched;
-  const std::int64_t deadline_ms = process::steady_ms() + timeout_ms;
+  child_->set_timeout(std::chrono::milliseconds(timeout_ms));
   for (std::int64_t watch_at_ms = 0;;) {
-    // The clock is read before the channel, so that an answer that arrived while this process was paused is
-    // not treated as a timeout.
-    const std::int64_t now_ms = process::steady_ms();
-    if (!unsent.empty()) unsent = send_more(child_->channel(), unsent);
-    channel.events = unsent.empty() ? POLLIN : POLLIN | POLLOUT;
-    ::poll(watched.data(), watched.size(), watch_interval_ms);
-    const std::size_t bytes_before = reply.size();
-    if (!read_more(child_->channel(), reply)) channel.fd = -1;
-    if (!read_output()) output.fd = -1;
+    const process::ChildStep last = step(unsent, reply, std::chrono::milliseconds(watch_interval_ms));
     const Received received = judge(reply, number);
     if (received == Received::nonsense) return kill(AllocationFault::died, garbage);
     if (received == Received::whole) break;
+    const std::int64_t now_ms = process::steady_ms();
     if (now_ms < watch_at_ms) continue;
     watch_at_ms = now_ms + watch_interval_ms;
     if (auto dropped = check()) return std::move(*dropped);
     if (is_cancelled && is_cancelled()) return kill(AllocationFault::died, "the request was cancelled");
-    // A long answer takes several reads, so the timeout does not apply while full reads are arriving.
-    if (now_ms >= deadline_ms && reply.size() - bytes_before < read_bytes_max) {
+    // A long answer takes several steps, so the timeout does not apply while it arrives in bursts.
+    if (last.is_late && last.received_bytes < burst_bytes_min) {
       return kill(AllocationFault::timeout, fmt::format("it did not respond within {} ms", timeout_ms));
     }
   }
@@ -136,7 +106,9 @@ StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_v
 std::optional<AllocationAnswer> StrategyProcess::check() {
   if (!child_) return std::nullopt;
   if (const auto ending = child_->ending()) {
-    read_output();
+    std::string_view unsent;
+    std::string unwanted;
+    step(unsent, unwanted, {});  // reads its last output
     return kill(AllocationFault::died,
                 fmt::format("its process ended {}{}", *ending, last_words_of(output_)));
   }
@@ -144,11 +116,11 @@ std::optional<AllocationAnswer> StrategyProcess::check() {
   return kill(AllocationFault::memory, fmt::format("it used more than {} MiB of memory", memory_mib_max));
 }
 
-// Returns false at the end of the output.
-bool StrategyProcess::read_output() {
-  const bool is_open = read_more(child_->output(), output_);
+process::ChildStep StrategyProcess::step(std::string_view& unsent, std::string& reply,
+                                         std::chrono::milliseconds wait) {
+  process::ChildStep taken = child_->exchange(unsent, reply, output_, wait);
   if (output_.size() > output_bytes_max) output_.erase(0, output_.size() - output_bytes_max);
-  return is_open;
+  return taken;
 }
 
 AllocationAnswer StrategyProcess::kill(AllocationFault fault, std::string why) {

@@ -5,6 +5,7 @@
 //
 // Calls block for a bounded time. The class is not thread-safe.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -66,7 +67,7 @@ class StrategyProcess {
 
   Reply exchange(const std::vector<std::string_view>& texts, std::int64_t timeout_ms,
                  const IsCancelled& is_cancelled);
-  bool read_output();
+  process::ChildStep step(std::string_view& unsent, std::string& reply, std::chrono::milliseconds wait);
   AllocationAnswer kill(AllocationFault fault, std::string why);
 
   modules::Strategy strategy_;

@@ -2,11 +2,8 @@
 
 #include <poll.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
 #include <deque>
 #include <fstream>
@@ -30,39 +27,19 @@ using FindingKind = management::RehearsalFinding::Kind;
 constexpr std::string_view child_word = "rehearse-module";
 constexpr int child_niceness = 10;
 constexpr int child_poll_ms = 10;
-// A longer time between two polls means that the host was paused, which does not count towards a hang.
-constexpr std::int64_t poll_gap_ms_max = 100;
 constexpr std::size_t line_bytes_max = 8 * 1024 * 1024;
 constexpr std::size_t output_bytes_max = 600;
 constexpr int children_max = 5;
 
-// Appends to `text`. Returns false if nothing was read.
-bool read_some(int descriptor, std::string& text) {
-  std::array<char, 65'536> buffer{};
-  const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
-  if (count > 0) text.append(buffer.data(), static_cast<std::size_t>(count));
-  return count > 0;
-}
-
-// Removes what was sent from `bytes`. Returns false if the socket has failed.
-bool send_some(int descriptor, std::string_view& bytes) {
-  const ssize_t count = ::send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-  if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
-  return count >= 0 || errno == EAGAIN || errno == EINTR;
-}
-
-void send_line(std::string line) {
-  line += '\n';
-  for (std::string_view rest = line; !rest.empty();) {
-    if (!send_some(process::channel_in_child, rest)) std::_Exit(process::exit_failed);
-  }
+void send_line(const std::string& line) {
+  if (!process::send_to_parent(line + '\n')) std::_Exit(process::exit_failed);
 }
 
 void send_report(const Rehearsal& report) { send_line(management::write_json(management::value_of(report))); }
 
 Sample receive_sample() {
   std::string bytes;
-  for (bool has_more = true; has_more;) has_more = read_some(process::channel_in_child, bytes);
+  while (process::receive_from_parent(bytes)) continue;
   return decode_sample(bytes);
 }
 
@@ -147,31 +124,30 @@ struct ChildWatch {
 
   // Returns nullopt once the child has finished, or the rehearsal is cancelled.
   std::optional<Failure> run(std::string_view input) {
-    std::int64_t silent_ms = 0;
+    std::int64_t timeout_ms = load_timeout_ms;
+    child.set_timeout(std::chrono::milliseconds(timeout_ms));
     for (std::int64_t polled_ms = process::steady_ms(); !progress.is_cancelled();) {
-      const std::optional<std::string> ending = child.ending();  // checked first: output is complete on exit
-      if (!input.empty() && send_some(child.channel(), input) && input.empty())
-        ::shutdown(child.channel(), SHUT_WR);
-      read_some(child.output(), output);
+      const bool was_sending = !input.empty();
+      const process::ChildStep step =
+          child.exchange(input, received, output, std::chrono::milliseconds(child_poll_ms));
+      if (was_sending && input.empty()) child.finish_sending();
       output.erase(0, output.size() - std::min(output.size(), output_bytes_max));
-      const bool has_read = read_some(child.channel(), received);
       if (!take_lines()) return Failure{FindingKind::crash, "corrupted the report"};
       if (is_finished) break;
-      if (ending && !has_read) return Failure{FindingKind::crash, "ended the process " + *ending};
-      const std::int64_t before_ms = std::exchange(polled_ms, process::steady_ms());
-      silent_ms = has_read ? 0 : silent_ms + std::min(polled_ms - before_ms, poll_gap_ms_max);
-      const std::int64_t timeout_ms = last_step.empty() ? load_timeout_ms : limits.turn_timeout_ms;
-      if (silent_ms > timeout_ms)
+      if (step.ending) return Failure{FindingKind::crash, "ended the process " + *step.ending};
+      if (step.received_bytes > 0) {
+        timeout_ms = last_step.empty() ? load_timeout_ms : limits.turn_timeout_ms;
+        child.set_timeout(std::chrono::milliseconds(timeout_ms));
+      } else if (step.is_late) {
         return Failure{FindingKind::hang, fmt::format("did not return within {} ms", timeout_ms)};
+      }
+      const std::int64_t before_ms = std::exchange(polled_ms, process::steady_ms());
       if (polled_ms / child_poll_ms != before_ms / child_poll_ms &&
           child.memory_bytes() > limits.memory_bytes_max) {
         return Failure{FindingKind::crash,
                        fmt::format("exceeded {} MiB, which is half of the host's free memory",
                                    limits.memory_bytes_max >> 20)};
       }
-      const short events = input.empty() ? POLLIN : POLLOUT;
-      std::array waiting{pollfd{child.channel(), events, 0}, pollfd{child.output(), POLLIN, 0}};
-      ::poll(waiting.data(), waiting.size(), child_poll_ms);
     }
     return std::nullopt;
   }
@@ -200,7 +176,7 @@ struct ChildWatch {
     return output.empty() ? "" : " (last output: " + output + ")";
   }
 
-  const process::ChildProcess& child;
+  process::ChildProcess& child;
   const ChildLimits& limits;
   const Progress& progress;
   const std::int64_t load_timeout_ms;

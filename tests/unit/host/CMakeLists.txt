@@ -72,6 +72,8 @@ shoal_test(unit_host_drafts LABEL unit
   SOURCES application/draft_test.cpp application/host_file_test.cpp application/lifecycle_test.cpp
   LINKS shoal_application)
 
+shoal_test(unit_child_process LABEL unit SOURCES process/child_process_test.cpp LINKS shoal_child_process)
+
 shoal_test(unit_host_resharding LABEL unit SOURCES features/backup/resharder_test.cpp LINKS shoal_backup)
 
 shoal_test(unit_host_revisions LABEL unit
