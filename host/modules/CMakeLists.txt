@@ -16,4 +16,4 @@ shoal_library(shoal_modules
           mapping.cpp module_interface.cpp noexec.cpp process_libraries.cpp registry.cpp
           temporary_directory.cpp thread_exits.cpp
   LINKS shoal_module_input)
-target_link_libraries(shoal_modules PRIVATE shoal_config ${CMAKE_DL_LIBS})
+target_link_libraries(shoal_modules PRIVATE shoal_child_process shoal_config ${CMAKE_DL_LIBS})

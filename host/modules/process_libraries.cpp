@@ -1,64 +1,45 @@
 #include "host/modules/process_libraries.hpp"
 
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <link.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <functional>
 #include <sstream>
-#include <system_error>
 
 #include "host/modules/elf_image.hpp"
 #include "host/modules/module_file.hpp"
+#include "host/process/child_process.hpp"
 #include "shoal/base/assert.hpp"
-#include "shoal/base/descriptor.hpp"
 
 namespace shoal::modules {
 
 namespace {
 
 constexpr const char* bundle_advice = "build the module as a bundle, with BUNDLE in shoal_add_module()";
+constexpr std::chrono::seconds trace_timeout{10};
 
 // With LD_TRACE_LOADED_OBJECTS, the dynamic linker lists a program's libraries instead of running it.
-Result<std::string> trace_libraries(std::string program, std::string argument) {
-  const auto not_traced = [](int number) {
+Result<std::string> trace_libraries(const std::string& program, const std::string& argument) {
+  const auto child = process::ChildProcess::start(
+      program, {program, argument}, process::ChildProcess::Environment::empty, {"LD_TRACE_LOADED_OBJECTS=1"});
+  if (!child) {
     return error(ErrorCode::unavailable, "cannot start the process that lists its libraries: {}",
-                 std::generic_category().message(number));
-  };
-  const char* inherited = std::getenv("LD_LIBRARY_PATH");
-  std::string search = std::string("LD_LIBRARY_PATH=") + (inherited == nullptr ? "" : inherited);
-  std::string trace = "LD_TRACE_LOADED_OBJECTS=1";
-  const std::array<char*, 3> arguments{program.data(), argument.data()};
-  const std::array<char*, 3> environment{trace.data(), search.data()};
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return not_traced(errno);
-  const Descriptor output{ends[0]};
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  for (const int target : {STDOUT_FILENO, STDERR_FILENO})
-    ::posix_spawn_file_actions_adddup2(&actions, ends[1], target);
-  pid_t child = 0;
-  const int failure =
-      ::posix_spawn(&child, program.c_str(), &actions, nullptr, arguments.data(), environment.data());
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::close(ends[1]);
-  if (failure != 0) return not_traced(failure);
-  std::string text;
-  std::array<char, 4'096> buffer{};
-  for (ssize_t count = 0; (count = ::read(output.number(), buffer.data(), buffer.size())) != 0;) {
-    if (count < 0 && errno != EINTR) break;
-    if (count > 0) text.append(buffer.data(), static_cast<std::size_t>(count));
+                 child.error().message);
   }
-  while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) continue;
-  return text;
+  child.value()->set_timeout(trace_timeout);
+  std::string_view unsent;
+  std::string received;
+  std::string text;
+  for (process::ChildStep step; !step.is_late;) {
+    step = child.value()->exchange(unsent, received, text, std::chrono::milliseconds(1));
+    if (step.ending) return text;
+  }
+  return error(
+      ErrorCode::unavailable,
+      "the dynamic linker did not list its libraries within {} s: check the file systems that they are on",
+      trace_timeout.count());
 }
 
 // After a tab, a line has "NAME => PATH (ADDRESS)", "NAME => not found" or "PATH (ADDRESS)".

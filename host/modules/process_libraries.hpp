@@ -16,7 +16,8 @@ namespace shoal::modules {
 using ResolvedLibraries = std::map<std::string, std::filesystem::path>;
 
 // Returns the libraries that the file would get in a new process, as ldd does, without the system libraries.
-// It runs none of their code.
+// It runs none of their code. Fails with unavailable if the dynamic linker cannot be started, or takes more
+// than 10 s.
 Result<ResolvedLibraries> resolve_libraries(const std::filesystem::path& file, const ElfSummary& elf);
 
 // Fails if a library is missing, or if this process has mapped a different one under its name.
