@@ -487,7 +487,7 @@ void Host::make_features() {
                                       .use_strategy = use_strategy});
   parts_->health.add_warnings(std::bind_front(&control::Outputs::add_warnings, outputs_.get()));
   add_features(*parts_, {.application = *requests_,
-                         .loading = *loading_,
+                         .runtime = loading_->runtime(),
                          .watchdog = *watchdog_,
                          .journal = {logs_.get(), stores_.get()},
                          .crashes = *crashes_,
@@ -528,8 +528,8 @@ Result<application::HostFacts> Host::facts() const {
   facts.has_application = loading_->controller().is_running();
   facts.knows_crashes =
       !sharding_ || (crashes_->has_tried_all() && (!memory_ || memory_exchange_->has_tried_all()));
-  facts.is_loading_modules = loading_->is_loading();
-  facts.has_tried_types = loading_->has_tried_types();
+  facts.is_loading_modules = loading_->deployer().is_loading_first_file();
+  facts.has_tried_types = !facts.is_loading_modules && loading_->types().has_tried();
   facts.is_up = !sharding_ || (cluster_ && cluster_->view()->is_up());
   return facts;
 }
@@ -543,7 +543,7 @@ Result<void> Host::advance() {
   const application::HostStep step = lifecycle_.advance(known, process::steady_ms());
   if (step.actions.joins && sharding_) SHOAL_TRYV(make_cluster());
   if (step.actions.opens_types) {
-    loading_->open_types();
+    loading_->types().open_types();
     if (sources_) sources_->start();
     control_.put([] {});
   }
@@ -551,13 +551,13 @@ Result<void> Host::advance() {
   // The coordinator waits for this with a new type. Otherwise the fastest host would get all its shards.
   const bool is_settled = known.has_tried_types || step.actions.releases_workers;
   if (sharding_ && is_settled) sharding_->set_settled_revision(current_.get()->revision);
-  loading_->set_step(step);
+  loading_->status().set_step(step);
   return success();
 }
 
 void Host::enter(application::HostPhase phase) {
   lifecycle_.stop(phase);
-  loading_->set_step({phase});
+  loading_->status().set_step({phase});
 }
 
 sources::ViewOfSharding Host::view_of_sharding() const {
@@ -678,7 +678,7 @@ void Host::poll_parts() {
   replicas_.poll();
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
-  crashes_->poll(*loading_, steady_clock::now());
+  crashes_->poll(loading_->deployer(), steady_clock::now());
   if (memory_exchange_) memory_exchange_->poll(steady_clock::now());
   rehearsals_->poll();
   parts_->features.poll(steady_clock::now());
@@ -886,7 +886,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("a rehearsal", rehearsals_);
   end("the sender of crash notices", crash_notifier_);
   end("the handler of requests from other members", other_members_);
-  const std::string module = loading_->current();
+  const std::string module = loading_->status().current();
   guard_->enter(module.empty() ? "the module thread"
                                : fmt::format("module {}, which is being loaded,", module));
   loading_.reset();

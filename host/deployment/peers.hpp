@@ -51,14 +51,11 @@ struct MemberReport {
 };
 
 // Serves the requests of this host's peers. [any-thread]
-class PeerService {
- public:
-  virtual ~PeerService() = default;
-  virtual std::string report(const std::string& module) const = 0;
-  // Answers a `Peers::call`. [control]
-  virtual void serve(const std::string& request, Answered done) = 0;
+struct PeerService {
+  std::function<std::string(const std::string& module)> report;
+  std::function<void(const std::string& request, Answered done)> serve;  // answers a `Peers::call` [control]
   // Returns the path of this host's copy of the module file with that hash, if there is a copy.
-  virtual std::optional<std::filesystem::path> file(const std::string& sha256) const = 0;
+  std::function<std::optional<std::filesystem::path>(const std::string& sha256)> file;
 };
 
 class Peers {

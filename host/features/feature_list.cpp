@@ -27,7 +27,7 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_rejections(host);
   const control::LagMonitor& lag = add_lag(host);
   host.features.on_poll(
-      [&lag, &loading = early.loading](auto) { loading.set_growing_lags(lag.growing_lags()); });
+      [&lag, &runtime = early.runtime](auto) { runtime.set_growing_lags(lag.growing_lags()); });
   add_event_time(host, lag);
   add_memory(host, early.shedder);
   add_replicas(host, early.replicas);

@@ -13,7 +13,7 @@ namespace shoal::host {
 // The objects of the features that the host creates itself, because its lanes or its startup need them.
 struct EarlyParts {
   control::ApplicationRequests& application;
-  control::ModuleLoading& loading;
+  control::ModuleRuntime& runtime;
   const engine::TurnWatchdog& watchdog;
   control::JournalParts journal;
   control::CrashMonitor& crashes;

@@ -1,6 +1,7 @@
 shoal_library(shoal_loading PRECOMPILED lanes
   SOURCES
     ended_generations.cpp
+    loading_status.cpp
     module_files.cpp
     module_fit.cpp
     module_loading.cpp

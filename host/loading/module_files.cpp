@@ -45,6 +45,11 @@ Result<void> write_copy(const modules::ModuleFile& file, const fs::path& copies)
 ModuleFiles::ModuleFiles(Options options)
     : options_(std::move(options)), copies_(process::module_copies_directory(*options_.config->get())) {}
 
+std::optional<std::filesystem::path> ModuleFiles::find_copy(const std::string& sha256) const {
+  if (!deployment::is_sha256(sha256) || !has_copy(sha256)) return std::nullopt;
+  return modules::copy_path(copies_, sha256);
+}
+
 bool ModuleFiles::has_copy(const std::string& sha256) const {
   std::error_code ignored;
   return fs::exists(modules::copy_path(copies_, sha256), ignored);

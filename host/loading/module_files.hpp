@@ -70,6 +70,8 @@ class ModuleFiles {
   Result<TriedModule> run_trial(Trial trial, const modules::ModuleFile& file) const;         // [any-thread]
   Result<TriedModule> run_trial(const Trial& trial) const { return options_.trial(trial); }  // [any-thread]
 
+  // Returns the path of the copy, if there is one. `sha256` may be any text. [any-thread]
+  std::optional<std::filesystem::path> find_copy(const std::string& sha256) const;
   bool has_copy(const std::string& sha256) const;                     // [any-thread]
   const std::filesystem::path& directory() const { return copies_; }  // [any-thread]
 

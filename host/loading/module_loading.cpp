@@ -14,13 +14,7 @@ namespace shoal::control {
 
 namespace {
 
-using application::HostPhase;
-using management::Severity;
-
 constexpr std::chrono::minutes cleanup_interval{1};
-constexpr std::chrono::seconds census_interval{2};
-// A revision that takes longer to converge is reported.
-constexpr std::chrono::minutes convergence_warning{1};
 
 void log_info(const std::string& text) { spdlog::info("{}", text); }
 void log_warning(const std::string& text) { spdlog::warn("{}", text); }
@@ -43,8 +37,8 @@ const config::Module* find_module(const config::Config& config, const std::strin
 
 ModuleLoading::ModuleLoading(Options options)
     : options_(std::move(options)),
-      peers_(options_.make_peers ? options_.make_peers(*this)
-                                 : solo_.emplace(node_.name, *options_.store, *this, options_.wake)),
+      peers_(options_.make_peers ? options_.make_peers(peer_service_)
+                                 : solo_.emplace(node_.name, *options_.store, peer_service_, options_.wake)),
       files_({&config_, options_.own_file, options_.registry, &peers_, options_.revisions, &file_thread_,
               options_.trial}),
       runtime_({options_.registry, options_.types.sources, &types_, &thread_, &files_, &writers_,
@@ -185,12 +179,8 @@ void ModuleLoading::reload(application::HostFile::Done done) {
   options_.wake();
 }
 
-void ModuleLoading::serve(const std::string& request, deployment::Answered done) {
-  controller_.serve(request, std::move(done));
-}
-
 void ModuleLoading::poll(Clock::time_point now) {
-  if (is_shut_down()) return types_.finish_reopens();
+  if (status_.is_shut_down()) return types_.finish_reopens();
   thread_.poll();
   file_thread_.poll();
   if (options_.revisions != nullptr) options_.revisions->poll();
@@ -202,162 +192,12 @@ void ModuleLoading::poll(Clock::time_point now) {
   if (wanted_ && writers_revision_ != controller_.keeper().newest().number) follow_wanted(FormerSinks::keep);
   if (writers_.poll(now, config_.get()->sinks)) follow_wanted(FormerSinks::keep);
   if (has_former_sinks_ && !types_.runs_former_types()) follow_wanted(FormerSinks::drop);
-  if (now >= census_due_ && thread_.job_count() == 0) {
-    census_due_ = now + census_interval;
-    restart_cause_ = why_restart(modules::footprint_of_unused(files_.directory(), runtime_.mapped_copies()),
-                                 memory_limit_bytes_);
-  }
-  publish(now);
+  status_.publish(now);
   if (now < cleanup_due_ || thread_.job_count() > 0) return;
   if (const auto needed = controller_.needed_copies()) {
     files_.retain(*needed, runtime_.mapped_copies());
     cleanup_due_ = now + cleanup_interval;
   }
-}
-
-void ModuleLoading::add_issues(Published& published, Clock::time_point now) {
-  published.warnings = deployer_.trial_warnings();
-  std::vector<Error> failures = deployer_.health_issues();
-  for (const Error& failure : controller_.file().module_failures()) {
-    if (logged_failures_.insert(failure.message).second) spdlog::error("{}", failure.message);
-    failures.push_back(failure);
-  }
-  for (const Error& failure : failures) {
-    if (failure.code == ErrorCode::refused) {
-      published.issues.add(Severity::unready, {.code = "module_refused", .cause = failure.message});
-    } else {
-      published.issues.add(Severity::unready, {.code = "module_failed", .cause = failure.message});
-    }
-  }
-  runtime_.add_issues(published.issues);
-  if (!restart_cause_.empty())
-    published.warnings.push_back({.code = "restart_advised", .cause = restart_cause_});
-  // A host whose types are running stays ready, because a revision reaches all hosts at the same time.
-  if (options_.types.lanes->awaits_sinks()) {
-    published.issues.add(Severity::starting, {.code = "sink_not_open", .cause = writers_.waits_for()});
-  } else {
-    for (const std::string& cause : writers_.failures())
-      published.warnings.push_back({.code = "sink_not_updated", .cause = cause});
-  }
-  published.has_failure = !failures.empty() || !unresolved_.empty();
-  for (const std::string& cause : unresolved_)
-    published.issues.add(Severity::unready, {.code = "application_unresolved", .cause = cause});
-  const application::Keeper& keeper = controller_.keeper();
-  for (const std::string& cause : {keeper.damage(), keeper.unsaved()})
-    published.issues.add(Severity::unhealthy, {.code = "application_not_stored", .cause = cause});
-  if (std::string stale = controller_.file().staleness(); !stale.empty())
-    published.warnings.push_back({.code = "stale_file", .cause = std::move(stale)});
-  if (const application::Revision& newest = keeper.newest();
-      keeper.has_synced() && newest.number > 0 && newest.cluster_version < keeper.build().version_max) {
-    published.warnings.push_back(
-        {.code = "upgrade_unfinished",
-         .cause =
-             newest.required_version > newest.cluster_version
-                 ? fmt::format("cluster version {} is committed, so hosts cannot go back; it becomes active "
-                               "when all members have confirmed it",
-                               newest.required_version)
-                 : fmt::format("cluster version {} is active, and Shoal {} supports version {}",
-                               newest.cluster_version, keeper.build().release, keeper.build().version_max),
-         .command = fmt::format("shoal cluster raise-version {} --dry-run", keeper.build().version_max)});
-  }
-  const std::string waits_for = controller_.waits_for();
-  if (!controller_.is_running())
-    published.issues.add(Severity::starting, {.code = "application_pending", .cause = waits_for});
-  if (controller_.has_applied_newest() || waits_for.empty()) return converging_since_.reset();
-  if (!converging_since_) converging_since_ = now;
-  if (now - *converging_since_ < convergence_warning || published.has_failure || !controller_.is_running())
-    return;
-  published.warnings.push_back(
-      {.code = "application_converging",
-       .message = fmt::format("this host does not run revision {} completely", keeper.head().number),
-       .cause = waits_for});
-}
-
-void ModuleLoading::publish(Clock::time_point now) {
-  Published published;
-  add_issues(published, now);
-  published.is_loading = !controller_.is_running() || is_loading();
-  published.reports = deployer_.reports();
-  libraries_.poll(published.reports,
-                  std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()).count());
-  for (const auto& [module, cause] : libraries_.differences()) {
-    published.warnings.push_back(
-        {.code = "libraries_differ",
-         .message = fmt::format("module {} may compute different results on different members", module),
-         .cause = cause});
-  }
-  for (const auto& [module, report] : published.reports) {
-    const deployment::Deployment one = in_effect(deployer_.deployment(module), deployer_.target(module));
-    const deployment::Progress& progress = report.progress;
-    const bool is_switching = one.step == deployment::Deployment::Step::switching && one.new_file;
-    published.deployments.push_back({one.module, one.number, progress.generations.size(), one.share,
-                                     progress.stuck_count, one.old_file ? one.old_file->version : "",
-                                     is_switching ? one.new_file->version : "", one.note});
-    published.deployed_types.insert(one.types.begin(), one.types.end());
-  }
-  const std::lock_guard lock(mutex_);
-  published_ = std::move(published);
-}
-
-void ModuleLoading::set_step(const application::HostStep& step) {
-  const std::lock_guard lock(mutex_);
-  step_ = step;
-}
-
-HostPhase ModuleLoading::phase() const {
-  const std::lock_guard lock(mutex_);
-  return step_.phase;
-}
-
-application::TypeState ModuleLoading::state_of(const std::string& type) const {
-  const auto config = config_.get();
-  const bool is_declared =
-      has_source(*config, type) || std::ranges::count(config->types, type, &config::EntityType::name) > 0;
-  const std::lock_guard lock(mutex_);
-  return application::state_of({.is_provided = published_.deployed_types.contains(type),
-                                .is_declared = is_declared,
-                                .is_any_module_loading = published_.is_loading,
-                                .has_any_module_failed = published_.has_failure},
-                               step_.phase);
-}
-
-// A hot-loaded file whose `init` hangs is refused, and the running version keeps serving.
-management::Check ModuleLoading::check() const {
-  const management::Check of_types = types_.check();
-  const std::lock_guard lock(mutex_);
-  management::Check check{"modules"};
-  if (published_.is_loading && step_.phase >= HostPhase::syncing && published_.issues.ok) {
-    const std::string path = current();
-    const std::string text =
-        path.empty() ? "modules are being loaded" : fmt::format("module {} is being loaded", path);
-    check.add(Severity::starting, {.code = "module_loading", .message = text});
-  }
-  check.add(published_.issues).add(of_types);
-  if (!check.fails(Severity::starting) && step_.phase < HostPhase::serving)
-    check.add(Severity::starting, {.code = "host_starting", .cause = std::string(text_of(step_.waits_for))});
-  return check;
-}
-
-void ModuleLoading::add_warnings(std::vector<management::HealthIssue>& issues) const {
-  const std::lock_guard lock(mutex_);
-  issues.insert(issues.end(), published_.warnings.begin(), published_.warnings.end());
-}
-
-std::vector<management::DeploymentStatus> ModuleLoading::deployments() const {
-  const std::lock_guard lock(mutex_);
-  return published_.deployments;
-}
-
-std::string ModuleLoading::report(const std::string& module) const {
-  const std::lock_guard lock(mutex_);
-  const auto found = published_.reports.find(module);
-  return deployment::encode(found == published_.reports.end() ? deployment::Report{.is_loading = true}
-                                                              : found->second);
-}
-
-std::optional<std::filesystem::path> ModuleLoading::file(const std::string& sha256) const {
-  if (!deployment::is_sha256(sha256) || !files_.has_copy(sha256)) return std::nullopt;
-  return modules::copy_path(files_.directory(), sha256);
 }
 
 }  // namespace shoal::control

@@ -1,38 +1,29 @@
 #pragma once
-// ModuleLoading makes a running host follow its cluster's application. It connects the code that manages
-// revisions and deployments (see host/application and host/deployment) to the host's module files,
-// generations, entity types and peers. A load is atomic: if any step fails, nothing of that module remains.
+// ModuleLoading makes a running host follow its cluster's application. It is the Environment of the code that
+// manages revisions (see host/application), and owns and polls the parts that load modules and open their
+// types. A load is atomic: if any step fails, nothing of that module remains.
 //
-// The host's composition root owns this object. Functions that are not marked [any-thread] run on the control
-// thread. [control]
+// The host's composition root owns this object. Any thread may get a part, whose header says which of its
+// functions that thread may call. [control]
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "host/api/status.hpp"
-#include "host/application/controller.hpp"
 #include "host/application/disk_revisions.hpp"
-#include "host/application/lifecycle.hpp"
-#include "host/base/worker.hpp"
 #include "host/config/document_text.hpp"
-#include "host/deployment/library_watch.hpp"
 #include "host/deployment/solo_peers.hpp"
+#include "host/loading/loading_status.hpp"
 #include "host/loading/revision_check.hpp"
-#include "host/process/memory_limit.hpp"
 
 namespace shoal::control {
 
-class ModuleLoading final : public deployment::PeerService, private application::Environment {
+class ModuleLoading final : private application::Environment {
  public:
   using Clock = std::chrono::steady_clock;
 
@@ -65,61 +56,21 @@ class ModuleLoading final : public deployment::PeerService, private application:
   // Must be called after the host's file has been read again, and its host keys have been published. `done`
   // is called once the file's application has been dealt with.
   void reload(application::HostFile::Done done);
+
   application::Controller& controller() { return controller_; }
   const application::Controller& controller() const { return controller_; }
-  // See Registry::find_type. [any-thread]
-  auto find_type(std::string_view name) const { return options_.registry->find_type(name); }
-  // See ModuleRuntime::set_growing_lags.
-  void set_growing_lags(std::map<std::string, std::string> partitions) {
-    runtime_.set_growing_lags(std::move(partitions));
-  }
+  deployment::Deployer& deployer() { return deployer_; }
+  const deployment::Deployer& deployer() const { return deployer_; }
+  ModuleRuntime& runtime() { return runtime_; }
+  const ModuleRuntime& runtime() const { return runtime_; }
+  TypeRollouts& types() { return types_; }
+  const TypeRollouts& types() const { return types_; }
+  LoadingStatus& status() { return status_; }
+  const LoadingStatus& status() const { return status_; }
   ModuleFiles& files() { return files_; }
-  // See Deployer::roll_back_after.
-  deployment::Deployer::Rollback roll_back_after(const deployment::Crash& crash, const std::string& member) {
-    return deployer_.roll_back_after(crash, member);
-  }
-  // See TypeRollouts::open_types.
-  void open_types() { types_.open_types(); }
-  bool opens_types() const { return types_.opens_types(); }  // [any-thread]
-  // Publishes the host's phase. From `leaving` on, no module is loaded and the application does not change.
-  void set_step(const application::HostStep& step);
-  application::HostPhase phase() const;  // [any-thread]
-  bool is_shut_down() const { return phase() >= application::HostPhase::leaving; }
-
-  // True while a file is being loaded for a module that is not running yet.
-  bool is_loading() const { return deployer_.is_loading_first_file(); }
-  // Whether all modules have loaded or failed, and each type is open or knows why it is not.
-  bool has_tried_types() const { return !is_loading() && types_.has_tried(); }
-  // What a caller is told about a type that is not open on this host. [any-thread]
-  application::TypeState state_of(const std::string& type) const;
-  // Passes if the host has its application, all of its modules are running and ready.
-  // [any-thread]
-  management::Check check() const;
-  // [any-thread]
-  void add_warnings(std::vector<management::HealthIssue>& issues) const;
-  std::vector<management::ModuleInfo> list() const { return runtime_.list(); }
-  std::vector<management::ModuleMetric> metrics() const { return runtime_.metrics(); }
-  std::vector<management::DeploymentStatus> deployments() const;
-
-  // The path of the module that is initializing, or an empty string. [any-thread]
-  std::string current() const { return thread_.current(); }
-
-  std::string report(const std::string& module) const override;
-  void serve(const std::string& request, deployment::Answered done) override;
-  std::optional<std::filesystem::path> file(const std::string& sha256) const override;
+  const modules::Registry& registry() const { return *options_.registry; }
 
  private:
-  // What other threads read.
-  struct Published {
-    management::Check issues;
-    std::vector<management::HealthIssue> warnings;
-    std::map<std::string, deployment::Report> reports;
-    std::vector<management::DeploymentStatus> deployments;
-    std::set<std::string> deployed_types;
-    bool is_loading = true;
-    bool has_failure = false;
-  };
-
   void read_own_file(std::function<void(application::OwnFile)> done) override {
     files_.read_own_file(std::move(done));
   }
@@ -141,8 +92,6 @@ class ModuleLoading final : public deployment::PeerService, private application:
   enum class FormerSinks : std::uint8_t { keep, drop };
   void follow_wanted(FormerSinks former_sinks);
   void want_writers(const SinkWriters::Sinks& current);
-  void add_issues(Published& published, Clock::time_point now);
-  void publish(Clock::time_point now);
 
   Options options_;
   const config::CurrentConfig& config_ = *options_.types.config;
@@ -151,18 +100,12 @@ class ModuleLoading final : public deployment::PeerService, private application:
   std::vector<std::string> unresolved_;  // why parts of `wanted_` do not run on this host
   std::set<std::string> other_roles_;    // the modules whose role this host lacks
   bool has_former_sinks_ = false;        // the configuration has sinks that `wanted_` lacks
-  std::set<std::string> logged_failures_;
-  std::uint64_t writers_revision_ = 0;  // the newest one that `writers_` knows
-  std::optional<Clock::time_point> converging_since_;
-  const std::uint64_t memory_limit_bytes_ = memory_limit(node_);
-  std::string restart_cause_;  // see why_restart
-  Clock::time_point census_due_;
+  std::uint64_t writers_revision_ = 0;   // the newest one that `writers_` knows
   Clock::time_point cleanup_due_{};
 
-  mutable std::mutex mutex_;  // guards the next two members
-  Published published_;
-  application::HostStep step_{application::HostPhase::joining, application::WaitReason::cluster};
-
+  deployment::PeerService peer_service_{std::bind_front(&LoadingStatus::report, &status_),
+                                        std::bind_front(&application::Controller::serve, &controller_),
+                                        std::bind_front(&ModuleFiles::find_copy, &files_)};
   TypeRollouts types_{options_.types};
   std::optional<deployment::SoloPeers> solo_;
   deployment::Peers& peers_;
@@ -171,8 +114,10 @@ class ModuleLoading final : public deployment::PeerService, private application:
   ModuleRuntime runtime_;
   RevisionCheck checks_{{&config_, &files_, &runtime_, &file_thread_, options_.check_host}};
   deployment::Deployer deployer_;
-  deployment::LibraryWatch libraries_{peers_};
   application::Controller controller_;
+  LoadingStatus status_{{config_, *options_.types.lanes, types_, files_, writers_, runtime_, deployer_,
+                         controller_, unresolved_, &thread_},
+                        peers_};
   const std::chrono::milliseconds overtake_after_{std::min(5'000U, node_.module_load_timeout_ms / 4)};
   // Declared last, because their jobs use the other fields.
   base::Worker thread_{{"modules", options_.wake, overtake_after_}};

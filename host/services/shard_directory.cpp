@@ -162,30 +162,31 @@ bool ShardDirectory::is_local(const std::string& type) const {
 // Clients retry after 503 and give up after 404, so a restart or a rollback must not look like an unknown
 // type.
 Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
-  if (options_.loading->state_of(type) == application::TypeState::unknown)
+  if (options_.loading->status().state_of(type) == application::TypeState::unknown)
     return error(ErrorCode::not_found, std::move(reason));
   return error(ErrorCode::unavailable, "type {} is waiting for its module: see /healthz", type);
 }
 
 Error ShardDirectory::why_not_open(const std::string& type) const {
-  for (const management::ModuleInfo& info : options_.loading->list()) {
+  for (const management::ModuleInfo& info : options_.loading->runtime().list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
-    if (const auto loaded = options_.loading->find_type(type);
+    if (const auto loaded = options_.loading->registry().find_type(type);
         loaded && is_unused(*options_.config->get(), *loaded)) {
       return error(ErrorCode::not_found,
                    "type {0} has rows or alarms, and so needs settings: add [types.{0}] with a durability to "
                    "the application",
                    type);
     }
-    if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config->get(), type)))
+    if (is_withdrawn(type) ||
+        (options_.loading->types().opens_types() && !has_source(*options_.config->get(), type)))
       break;
-    if (options_.loading->opens_types())
+    if (options_.loading->types().opens_types())
       return error(ErrorCode::unavailable, "type {} is not open: 'shoal why' names the cause", type);
     return error(ErrorCode::unavailable, "type {} is waiting for the other modules: see /healthz", type);
   }
   if (!options_.config->get()->cluster.is_on())
     return runs_nowhere(type, "no loaded module has a type '" + type + "': load the module that has it");
-  if (options_.loading->phase() == application::HostPhase::joining)
+  if (options_.loading->status().phase() == application::HostPhase::joining)
     return error(ErrorCode::unavailable, "type {} is waiting for this host to join its cluster: see /healthz",
                  type);
   if (const auto now = view(); !now || now->table->version() == sharding::Decision{})

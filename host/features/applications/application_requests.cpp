@@ -12,7 +12,8 @@ using management::Callback;
 
 void ApplicationRequests::put(std::function<void()> task, const std::function<void(Error)>& fail) {
   const bool is_taken = control_.put([this, task = std::move(task), fail] {
-    loading_.is_shut_down() ? fail(error(ErrorCode::unavailable, "the host is shutting down")) : task();
+    loading_.status().is_shut_down() ? fail(error(ErrorCode::unavailable, "the host is shutting down"))
+                                     : task();
   });
   if (!is_taken) fail(error(ErrorCode::overloaded, "the control queue is full: try again"));
 }
@@ -77,13 +78,14 @@ void ApplicationRequests::command_module(management::ModuleCommand command,
 void add_applications(HostParts& host, ApplicationRequests& requests) {
   const ModuleLoading& loading = host.loading;
   add_application_routes(host.routes, requests);
-  add_module_routes(host.routes, std::bind_front(&ModuleLoading::list, &loading),
+  add_module_routes(host.routes, std::bind_front(&ModuleRuntime::list, &loading.runtime()),
                     std::bind_front(&ApplicationRequests::command_module, &requests));
-  host.health.add_checks([&loading](HostHealth::Checks& checks) { checks.push_back(loading.check()); });
-  host.health.add_warnings(std::bind_front(&ModuleLoading::add_warnings, &loading));
+  host.health.add_checks(
+      [&loading](HostHealth::Checks& checks) { checks.push_back(loading.status().check()); });
+  host.health.add_warnings(std::bind_front(&LoadingStatus::add_warnings, &loading.status()));
   host.health.add_status([&loading](management::Status& status) {
-    status.module_metrics = loading.metrics();
-    status.deployments = loading.deployments();
+    status.module_metrics = loading.runtime().metrics();
+    status.deployments = loading.status().deployments();
   });
 }
 

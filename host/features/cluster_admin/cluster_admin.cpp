@@ -78,7 +78,7 @@ Check check_sharding(const HostParts& host) {
     if (issue.kind == Kind::handover_overdue || issue.kind == Kind::home_unreachable) awaits_shards = false;
   }
   if (check.fails(Severity::starting)) return check;
-  if (!host.loading.opens_types())
+  if (!host.loading.types().opens_types())
     return check.add(Severity::starting,
                      {.code = "no_table", .message = "this host is waiting for the table of homes"});
   for (const auto& type : host.types.all()) {

@@ -129,14 +129,14 @@ void CrashMonitor::attach(OtherMembers& others) {
   });
 }
 
-void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
+void CrashMonitor::poll(deployment::Deployer& deployer, Clock::time_point now) {
   using Rollback = deployment::Deployer::Rollback;
   if (board_.version() == 0 && others_ == nullptr) return;
   auto crashes = board_.list();
   for (const engine::Crash& crash : crashes->all()) {
     if (crash.verdict != engine::CrashVerdict::pending) continue;
     const Rollback rollback =
-        loading.roll_back_after(deployment::crash_in(crash.file, crash.unix_ms), crash.member);
+        deployer.roll_back_after(deployment::crash_in(crash.file, crash.unix_ms), crash.member);
     if (rollback == Rollback::pending) continue;
     engine::Crash decided = crash;
     decided.verdict =

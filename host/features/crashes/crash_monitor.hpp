@@ -42,7 +42,7 @@ class CrashMonitor {
 
   engine::CrashBoard& board() { return board_; }
   void attach(OtherMembers& others);
-  void poll(ModuleLoading& loading, Clock::time_point now);
+  void poll(deployment::Deployer& deployer, Clock::time_point now);
   // Whether, at the last `poll`, an exchange with each reachable member had either succeeded or failed.
   bool has_tried_all() const { return has_tried_all_; }
 

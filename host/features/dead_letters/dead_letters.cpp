@@ -24,7 +24,7 @@ const LetterParts& add_dead_letters(HostParts& host, const EntityCalls& calls) {
                   .types = &host.types,
                   .shards = &host.shards,
                   .find_type = std::bind_front(&EntityCalls::find_receiver, &calls),
-                  .has_started = std::bind_front(&ModuleLoading::opens_types, &host.loading)});
+                  .has_started = std::bind_front(&TypeRollouts::opens_types, &host.loading.types())});
   const LetterParts& parts = requests.parts();
   add_dead_letter_routes(host.routes, recent_letters_of(host, parts), requests, host.find_cluster());
   host.features.on_join([&parts](OtherMembers& others) {

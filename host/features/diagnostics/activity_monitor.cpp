@@ -13,7 +13,7 @@ void ActivityMonitor::poll() {
   const std::int64_t now_ms = process::unix_ms();
   const std::lock_guard lock(mutex_);
   if (meter_.is_due(now_ms)) sample();
-  changes_.follow(options_.loading->deployments(), now_ms);
+  changes_.follow(options_.loading->status().deployments(), now_ms);
   follow_moves();
 }
 
@@ -56,7 +56,7 @@ void ActivityMonitor::sample() {
   const std::int64_t now_ms = process::steady_ms();
   if (!meter_.accepts(now_ms)) return;
   management::ActivitySample sample{now_ms, process::unix_ms(), options_.health->status(),
-                                    options_.loading->list()};
+                                    options_.loading->runtime().list()};
   for (const auto& type : options_.types->all()) {
     sample.shards[type->name] = shard_counters(*type);
     add_edges(*type, sample);

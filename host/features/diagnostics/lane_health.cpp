@@ -161,7 +161,7 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
 management::Check check_lanes(const HostParts& host, const engine::TurnWatchdog& watchdog) {
   using management::Severity;
   management::Check check{"lanes"};
-  const bool is_shutting_down = host.loading.phase() > application::HostPhase::serving;
+  const bool is_shutting_down = host.loading.status().phase() > application::HostPhase::serving;
   if (is_shutting_down) {
     const std::string step = host.health.shutdown_step();
     check.add(Severity::unready, {.code = "shutting_down",

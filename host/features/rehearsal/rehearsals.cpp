@@ -54,7 +54,8 @@ Rehearsals::~Rehearsals() {
 void Rehearsals::poll() {
   thread_.poll();
   for (const auto& job : jobs_)
-    job->is_cancelled = loading_.is_shut_down() || process::steady_ms() - job->requested_ms > job_lease_ms;
+    job->is_cancelled =
+        loading_.status().is_shut_down() || process::steady_ms() - job->requested_ms > job_lease_ms;
   std::erase_if(jobs_, [](const auto& job) { return job->is_cancelled.load(); });
 }
 
@@ -105,7 +106,7 @@ Result<void> Rehearsals::start(const std::shared_ptr<Job>& job,
       process::unix_ms(),
       config->node.module_load_timeout_ms};
   sample.emit_bytes_max = kafka::emit_bytes_max(config->kafka.client);
-  for (const management::ModuleInfo& loaded : loading_.list()) {
+  for (const management::ModuleInfo& loaded : loading_.runtime().list()) {
     const auto own = std::ranges::find(config->modules, loaded.id, &config::Module::name);
     if (loaded.formats.empty() || own == config->modules.end()) continue;
     if (loaded.id == id) {

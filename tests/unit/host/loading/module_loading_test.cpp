@@ -50,8 +50,8 @@ class ModuleLoadingTest : public testing::Test {
     options.trial = [](const Trial& trial) { return TriedModule{trial.source.stem(), "1.0.0"}; };
     options.on_strategies = [this](const auto& loaded) { strategies_ = loaded; };
     loading_.emplace(std::move(options));
-    loading_->open_types();
-    loading_->set_step({application::HostPhase::serving});
+    loading_->types().open_types();
+    loading_->status().set_step({application::HostPhase::serving});
   }
 
   static config::Config config_in(const std::filesystem::path& data_dir) {
@@ -108,31 +108,31 @@ class ModuleLoadingTest : public testing::Test {
 TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOvertaken) {
   load_timeout_ms_ = 1'000;
   start({slow_, tests::test_module("good")});
-  ASSERT_TRUE(comes_true([&] { return loading_->current() == slow_; }));
+  ASSERT_TRUE(comes_true([&] { return loading_->status().current() == slow_; }));
   EXPECT_TRUE(comes_true([&] {
-    return loading_->list().size() == 1 &&
-           loading_->check().reason.find("module configured") != std::string::npos;
+    return loading_->runtime().list().size() == 1 &&
+           loading_->status().check().reason.find("module configured") != std::string::npos;
   }));
-  EXPECT_THAT(loading_->check().reason, HasSubstr("has not loaded within 1 s"));
+  EXPECT_THAT(loading_->status().check().reason, HasSubstr("has not loaded within 1 s"));
   go_on_.set_value();
-  ASSERT_TRUE(comes_true([&] { return loading_->list().size() == 2; }));
-  EXPECT_EQ(loading_->current(), "");
-  EXPECT_EQ(loading_->check().reason, "");
-  EXPECT_EQ(loading_->list().back().id, "configured");
-  EXPECT_EQ(loading_->list().back().generation, 2U);
+  ASSERT_TRUE(comes_true([&] { return loading_->runtime().list().size() == 2; }));
+  EXPECT_EQ(loading_->status().current(), "");
+  EXPECT_EQ(loading_->status().check().reason, "");
+  EXPECT_EQ(loading_->runtime().list().back().id, "configured");
+  EXPECT_EQ(loading_->runtime().list().back().generation, 2U);
   EXPECT_NE(types_.find("configured-second"), nullptr);
-  EXPECT_EQ(loading_->state_of("anything"), application::TypeState::unknown);
+  EXPECT_EQ(loading_->status().state_of("anything"), application::TypeState::unknown);
 }
 
 TEST_F(ModuleLoadingTest, AMissingFileIsReportedAndTheOthersRun) {
   start({directory_ / "missing.so", tests::test_module("good")});
-  ASSERT_TRUE(comes_true([&] { return loading_->list().size() == 1; }));
-  EXPECT_THAT(loading_->check().reason, HasSubstr("missing.so"));
+  ASSERT_TRUE(comes_true([&] { return loading_->runtime().list().size() == 1; }));
+  EXPECT_THAT(loading_->status().check().reason, HasSubstr("missing.so"));
 }
 
 TEST_F(ModuleLoadingTest, WhatWaitsAtTheEndIsNotLoaded) {
   start({slow_, tests::test_module("good")});
-  ASSERT_TRUE(comes_true([&] { return loading_->current() == slow_; }));
+  ASSERT_TRUE(comes_true([&] { return loading_->status().current() == slow_; }));
   go_on_.set_value();
   loading_.reset();
   EXPECT_TRUE(registry_.list().empty());
@@ -144,14 +144,14 @@ TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsTh
     bool has_ended = false;
     loading_->reload([&](const Result<void>& applied) { has_ended = applied.has_value(); });
     EXPECT_TRUE(comes_true([&] { return has_ended; }));
-    EXPECT_EQ(loading_->check().reason, "");
-    EXPECT_EQ(loading_->list().size(), 1U);
+    EXPECT_EQ(loading_->status().check().reason, "");
+    EXPECT_EQ(loading_->runtime().list().size(), 1U);
     return strategies_.at(0).version.substr(0, 5);
   };
   tests::write_file(file, tests::read_file(tests::test_module("corner_1")));
   start({file});
   ASSERT_TRUE(comes_true([&] { return !strategies_.empty(); }));
-  EXPECT_THAT(loading_->list().at(0).strategies, testing::ElementsAre("corner"));
+  EXPECT_THAT(loading_->runtime().list().at(0).strategies, testing::ElementsAre("corner"));
   tests::write_file(file, "half a file");
   EXPECT_EQ(version_after_reload(), "1.0.0");
   tests::write_file(file, tests::read_file(tests::test_module("corner_2")));
