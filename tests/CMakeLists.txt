@@ -24,4 +24,7 @@ if(NOT SHOAL_SANITIZER)
   add_subdirectory(docs)
   add_subdirectory(package)
   add_subdirectory(kubernetes)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # the fuzzers' only compiler
+    add_subdirectory(fuzz)
+  endif()
 endif()

@@ -7,6 +7,8 @@ UNIT = frozenset({"unit", "kafka-mock"})
 CORE = frozenset({"core"})
 # An excerpt is a single case of another test. Only the quick tier needs it.
 EXCERPT = frozenset({"excerpt"})
+# The replays of the fuzzers' corpora. They run only in the unoptimized tree, where they compile fastest.
+CORPUS = frozenset({"corpus"})
 # Tests try only a sample of their similar cases: see tests/sampling.hpp.
 SAMPLE = (("SHOAL_TEST_SAMPLE", "1"),)
 
@@ -30,7 +32,8 @@ SUITES = {
     for suite in (
         Suite("quick", "dev", UNIT | {"quick"}, without=frozenset({"full"}), environment=SAMPLE),
         Suite("dev", "dev", environment=SAMPLE),
-        Suite("release", "release"),
+        Suite("release", "release", without=EXCERPT | CORPUS),
+        Suite("corpus", "dev", CORPUS),
         Suite("asan", "asan", environment=SAMPLE),
         Suite("kafka3", "release", frozenset({"kafka"}), environment=(("SHOAL_TEST_KAFKA", "3.9.1"),)),
         Suite("gcc", "gcc", UNIT),
@@ -47,6 +50,8 @@ def without(name, *labels):
 
 QUICK = [SUITES["quick"]]
 GATE = [without("release", *UNIT, "full"), dataclasses.replace(without("asan", "full"), labels=CORE)]
+GATE += [SUITES["corpus"]]
+# The fuzzers replay their corpora themselves.
 FULL = [without("release", *UNIT), SUITES["asan"], without("kafka3", "full")]
 FULL += [SUITES[name] for name in ("gcc", "tsan", "fuzz")]
 LONG = [SUITES["release"]]

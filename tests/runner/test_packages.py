@@ -63,7 +63,7 @@ class Packages(unittest.TestCase):
         quick, gate = self.calls_of("test"), self.calls_of("test", "--gate")
         self.assertRegex(quick, r"(?s)maven.*--preset dev")
         self.assertNotRegex(quick, r"libc\+\+|kcat|--preset (release|asan)")
-        self.assertRegex(gate, r"(?s)kcat.*--preset release.*--preset asan")
+        self.assertRegex(gate, r"(?s)kcat.*--preset release.*--preset asan.*--preset dev")
 
     def test_benchmarks_and_packages_never_use_the_unoptimized_tree(self):
         for task in (("bench", "--help"), ("package",)):

@@ -57,6 +57,15 @@ class Runner(unittest.TestCase):
         self.run_tests(0, "--gate")
         self.assertEqual(["asan unit", "release sim"], self.built())
 
+    def test_only_the_gate_replays_the_corpora_and_fails_if_they_do_not_compile(self):
+        self.add("unit", "unit", tree="dev")
+        self.add("sim", "sim")
+        for tree in ("dev", "release"):
+            self.add("csv", "corpus", tree=tree, how="false")
+        self.run_tests(0)
+        (verdict,) = (line for line in self.run_tests(1, "--gate") if "rerun" in line)
+        self.assertIn("the build of corpus failed", verdict)
+
     def test_the_quick_tier_has_the_unit_tests_and_the_marked_ones_with_sampled_counts(self):
         for name, labels in (("unit", "unit"), ("sim", "sim;quick"), ("case", "quick;excerpt")):
             self.add(name, labels, "printenv SHOAL_TEST_SAMPLE", "dev")
@@ -106,10 +115,19 @@ class Runner(unittest.TestCase):
         tests = filter(sanitized.has, selection.tests_of(pathlib.Path(SAMPLE).parent))
         self.assertEqual({"cluster", "journal"}, {test.source.split("/")[2] for test in tests})
 
+    def test_each_corpus_is_replayed(self):
+        tests = selection.tests_of(pathlib.Path(SAMPLE).parent)
+        replayed = {test.name for test in tests if suites.SUITES["corpus"].has(test)}
+        if not replayed:
+            self.skipTest("only clang builds the fuzz targets")
+        corpora = (selection.ROOT / "tests/fuzz/corpus").iterdir()
+        self.assertEqual({f"corpus.{folder.name}" for folder in corpora}, replayed)
+
     def test_the_full_tier_has_every_test_of_this_tree_without_a_sanitizer(self):
         tests = selection.tests_of(pathlib.Path(SAMPLE).parent)
         tests = [test for test in tests if not test.labels & suites.EXCERPT]
         plain = [suite for suite in suites.FULL if suite.name in ("release", "gcc")]
+        plain.append(suites.SUITES["corpus"])  # for the suite fuzz, which has a tree of its own
         self.assertEqual([], [test.name for test in tests if not any(suite.has(test) for suite in plain)])
         folders = (selection.ROOT / "tests" / name for name in ("unit", "sim", "kafka-mock"))
         sources = {file for folder in folders for file in folder.rglob("*_test.cpp")}
