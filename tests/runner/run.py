@@ -6,12 +6,14 @@ import fcntl
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
 import threading
 import time
 
 import last_run
+import rotation
 import selection
 import suites
 
@@ -72,13 +74,22 @@ class Run:
         self.suite, self.arguments, self.tree = suite, arguments, BUILD / suite.tree
         self.command = f"./dev test {'--long ' if arguments.long else ''}--suite {suite.name}"
         self.environment = {**os.environ, **SANITIZERS, **dict(suite.environment)}
-        self.tests = [test for test in selection.tests_of(self.tree) if suite.has(test)]
+        tests = selection.tests_of(self.tree)
+        self.rotated, self.choice = rotation.choose(pathlib.Path.cwd(), tests) if suite.rotates else ([], "")
+        self.tests = [test for test in tests if suite.has(test) or test in self.rotated]
         if arguments.pattern:
             self.tests, self.environment["GTEST_FILTER"] = selection.matching(self.tests, arguments.pattern)
         self.targets = selection.targets_of(self.tree, self.tests) if self.tests else []
         # g++ must compile the whole product without a warning. The linter reports clang's warnings.
         if not arguments.pattern and suite.tree == "gcc":
             self.targets += selection.PRODUCT
+
+    def print_choice(self):
+        if self.rotated and not self.arguments.pattern:
+            pattern = f"^({'|'.join(re.escape(test.name) for test in self.rotated)})$"
+            # With --full, ./dev installs the packages of these tests.
+            command = f"./dev test --full --suite {self.suite.name} {shlex.quote(pattern)}"
+            print(self.choice, f"dev: to repeat these: {command}", sep="\n", flush=True)
 
     def build(self, launcher=(), **options):
         # With mimalloc the compilers take 3 to 7 % less time.
@@ -119,6 +130,7 @@ def build_ahead(runs):
 def execute(runs):
     failures = []
     for run in runs:
+        run.print_choice()
         with timed(f"build {run.suite.name}"):
             is_built = run.build()
         if run is runs[0]:

@@ -23,6 +23,8 @@ class Test:
     source: str  # the file of its GoogleTest cases; empty for a script
     command: list
     needs: set  # the paths that it needs built
+    needs_broker: bool
+    timeout_s: float
 
     def cases(self):
         return CASE.findall((ROOT / self.source).read_text(encoding="utf-8")) if self.source else []
@@ -53,7 +55,9 @@ def tests_of(tree):
         command = entry.get("command", [])
         needs = paths(has.get("REQUIRED_FILES", ())) or named_by([*command, *environment.values()])
         source = environment.get("SHOAL_TEST_SOURCE", "")
-        found.append(Test(len(found) + 1, entry["name"], set(has.get("LABELS", ())), source, command, needs))
+        labels = set(has.get("LABELS", ()))
+        cost = {"needs_broker": "RESOURCE_GROUPS" in has, "timeout_s": has.get("TIMEOUT", 0)}
+        found.append(Test(len(found) + 1, entry["name"], labels, source, command, needs, **cost))
     return found
 
 

@@ -22,6 +22,7 @@ class Suite:
     labels: frozenset = None
     without: frozenset = EXCERPT
     environment: tuple = ()
+    rotates: bool = False  # it also has the tests that rotation.py chooses
 
     def has(self, test):
         return (self.labels is None or bool(self.labels & test.labels)) and not self.without & test.labels
@@ -49,8 +50,11 @@ def without(name, *labels):
 
 
 QUICK = [SUITES["quick"]]
-GATE = [without("release", *UNIT, "full"), dataclasses.replace(without("asan", "full"), labels=CORE)]
-GATE += [SUITES["corpus"]]
+GATE = [
+    dataclasses.replace(without("release", *UNIT, "full"), rotates=True),
+    dataclasses.replace(without("asan", "full"), labels=CORE),
+    SUITES["corpus"],
+]
 # The fuzzers replay their corpora themselves.
 FULL = [without("release", *UNIT), SUITES["asan"], without("kafka3", "full")]
 FULL += [SUITES[name] for name in ("gcc", "tsan", "fuzz")]

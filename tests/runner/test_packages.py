@@ -62,8 +62,8 @@ class Packages(unittest.TestCase):
     def test_the_quick_tier_needs_fewer_packages_than_the_gate(self):
         quick, gate = self.calls_of("test"), self.calls_of("test", "--gate")
         self.assertRegex(quick, r"(?s)maven.*--preset dev")
-        self.assertNotRegex(quick, r"libc\+\+|kcat|--preset (release|asan)")
-        self.assertRegex(gate, r"(?s)kcat.*--preset release.*--preset asan.*--preset dev")
+        self.assertNotRegex(quick, r"libc\+\+|kcat|xgboost|--preset (release|asan)")
+        self.assertRegex(gate, r"(?s)kcat.*xgboost.*--preset release.*--preset asan.*build/dev build.ninja")
 
     def test_benchmarks_and_packages_never_use_the_unoptimized_tree(self):
         for task in (("bench", "--help"), ("package",)):

@@ -4,17 +4,31 @@ Method: the runner is given small trees for the real Ninja and ctest."""
 import os
 import pathlib
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 
 import last_run
+import rotation
 import selection
 import suites
 
 SAMPLE = os.environ["SHOAL_RUNNER_SAMPLE"]
 SAMPLE_SOURCE = "tests/runner/sample_test.cpp"
+
+
+def git(folder, *arguments):
+    identity = ["-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]
+    return selection.output("git", "-C", folder, *identity, *arguments).strip()
+
+
+def commit_all(folder):
+    git(folder, "-c", "init.defaultBranch=main", "init", "--quiet")
+    git(folder, "add", "--all")
+    git(folder, "commit", "--quiet", "--message=Change")
+    return git(folder, "rev-parse", "HEAD")
 
 
 class Runner(unittest.TestCase):
@@ -52,10 +66,22 @@ class Runner(unittest.TestCase):
             self.add("unit", "unit;core", tree=tree)
             self.add("host", "unit", tree=tree)
             self.add("sim", "sim", tree=tree)
-        self.add("slow", "kafka;full", "false")
         self.add("case", "quick;excerpt", "false")
         self.run_tests(0, "--gate")
         self.assertEqual(["asan unit", "release sim"], self.built())
+
+    def test_the_gate_runs_an_eighth_of_the_full_tests_and_prints_a_command_that_repeats_it(self):
+        for number in range(16):
+            self.add(f"slow{number:x}", "kafka;full")
+        self.add("sim", "sim")
+        commit = commit_all(self.root)
+        lines = self.run_tests(0, "--gate")
+        index = int(commit, 16) % 8
+        eighth = [f"release slow{index:x}", f"release slow{15 - index:x}"]
+        self.assertEqual(["release sim", *eighth], self.built())
+        self.assertIn(f"part {index + 1} of 8 of the label full, for commit {commit[:12]}", lines[0])
+        repeat = shlex.split(lines[2].partition("./dev test")[2])
+        self.assertEqual(eighth, self.run_tests(0, *repeat, "--list"))
 
     def test_only_the_gate_replays_the_corpora_and_fails_if_they_do_not_compile(self):
         self.add("unit", "unit", tree="dev")
@@ -132,6 +158,68 @@ class Runner(unittest.TestCase):
         folders = (selection.ROOT / "tests" / name for name in ("unit", "sim", "kafka-mock"))
         sources = {file for folder in folders for file in folder.rglob("*_test.cpp")}
         self.assertEqual(set(), sources - {selection.ROOT / test.source for test in tests})
+
+
+class Rotation(unittest.TestCase):
+    NAMES = ("same", "on_main", "on_branch", "edited", "new")
+
+    def setUp(self):
+        """A checkout of a branch, on which `main` has moved on."""
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.origin = self.folder / "origin"
+        self.origin.mkdir()
+        self.write(self.origin, "first", *self.NAMES[:-1])
+        first = commit_all(self.origin)
+        self.write(self.origin, "second", "on_main")
+        commit_all(self.origin)
+        git(self.origin, "checkout", "--quiet", "-b", "branch", first)
+        self.write(self.origin, "second", "on_branch")
+        commit_all(self.origin)
+
+    def write(self, root, text, *names):
+        for name in names:
+            (root / name).write_text(text, encoding="utf-8")
+
+    def changed(self, root):
+        """The tests that are chosen for their scripts, after two scripts have been written."""
+        self.write(root, "third", "edited", "new")
+        tests = [selection.Test(0, name, {"full"}, "", [f"{root}/{name}"], set(), False, 0)
+                 for name in self.NAMES]
+        chosen, text = rotation.choose(root, tests)
+        names = text.rpartition(": ")[2].split()
+        self.assertLessEqual(set(names) - {"none"}, {test.name for test in chosen})
+        return names
+
+    def clone(self, name, *options):
+        git(self.folder, "clone", "--quiet", *options, self.origin.as_uri(), name)
+        return self.folder / name
+
+    def test_scripts_count_if_they_have_changed_since_the_branch_left_main(self):
+        detached = self.clone("detached")
+        git(detached, "checkout", "--quiet", "--detach")
+        for root in (self.origin, detached):
+            self.assertEqual(["on_branch", "edited", "new"], self.changed(root))
+
+    def test_a_shallow_clone_is_compared_with_the_tip_of_main(self):
+        root = self.clone("shallow", "--depth=1", "--no-single-branch")
+        self.assertEqual(["on_main", "on_branch", "edited", "new"], self.changed(root))
+
+    def test_on_main_or_without_it_only_uncommitted_scripts_count(self):
+        for root in (self.clone("main", "--branch=main"), self.clone("alone", "--depth=1")):
+            self.assertEqual(["edited", "new"], self.changed(root))
+
+    def test_an_archive_gets_the_first_part_even_within_a_repository(self):
+        root = shutil.copytree(self.origin, self.origin / "archive", ignore=shutil.ignore_patterns(".git"))
+        self.assertEqual(["none"], self.changed(root))
+        self.assertIn("part 1 of 8 of the label full, because Git", rotation.choose(root, [])[1])
+
+    def test_eight_hashes_cover_the_label_full_in_even_parts(self):
+        full = [test for test in selection.tests_of(pathlib.Path(SAMPLE).parent) if "full" in test.labels]
+        parts = [rotation.part(full, rotation.part_of("c0ffee" * 6 + "123" + digit)) for digit in "01234567"]
+        self.assertCountEqual(full, [test for part in parts for test in part])
+        brokers = [sum(test.needs_broker for test in part) for part in parts]
+        self.assertGreater(min(brokers), 0)
+        self.assertLessEqual(max(brokers) - min(brokers), 1)
 
 
 if __name__ == "__main__":
