@@ -1,4 +1,4 @@
-"""Finds the failed and the slowest tests of a suite in the log of ctest's last run."""
+"""Finds the failed tests of a suite, and the durations of all, in the log of ctest's last run."""
 
 import pathlib
 import re
@@ -28,12 +28,21 @@ def results(tree):
 
 
 def slowest(tree, count):
-    times = sorted(((seconds, name) for name, (_, seconds) in results(tree).items()), reverse=True)
+    times = sorted(((seconds, name) for name, seconds in durations(tree).items()), reverse=True)
     return ", ".join(f"{name} {seconds:.0f} s" for seconds, name in times[:count])
 
 
+def durations(tree):
+    """The seconds of each test, by its name. Empty if ctest has not run any."""
+    try:
+        return {name: seconds for name, (_, seconds) in results(tree).items()}
+    except FileNotFoundError:
+        return {}
+
+
 def forget(tree):
-    (tree / FOLDER / "LastTestsFailed.log").unlink(missing_ok=True)
+    for log in ("LastTest.log", "LastTestsFailed.log"):
+        (tree / FOLDER / log).unlink(missing_ok=True)
 
 
 def failures(tree, command):

@@ -19,6 +19,8 @@ import suites
 
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = pathlib.Path("build").resolve()
+DURATIONS = BUILD / "durations.tsv"
+STARTED = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 JOBS = len(os.sched_getaffinity(0))
 # A sanitizer's first finding ends the program. Nothing of this project is suppressed. The thread sanitizer
 # cannot see the atomics of other libraries, so every message that librdkafka frees would look like a race.
@@ -91,7 +93,12 @@ class Run:
             command = f"./dev test --full --suite {self.suite.name} {shlex.quote(pattern)}"
             print(self.choice, f"dev: to repeat these: {command}", sep="\n", flush=True)
 
-    def build(self, launcher=(), **options):
+    def record(self, durations):
+        with open(DURATIONS, "a", encoding="utf-8") as file:
+            for name, seconds in durations.items():
+                file.write(f"{STARTED}\t{self.suite.name}\t{name}\t{seconds:.2f}\n")
+
+    def build(self, step="(build)", launcher=(), **options):
         # With mimalloc the compilers take 3 to 7 % less time.
         environment = {**os.environ, "LD_PRELOAD": "libmimalloc.so", "MIMALLOC_LARGE_OS_PAGES": "1"}
         environment["MIMALLOC_SHOW_ERRORS"] = "0"  # the linker would warn that it gets no 1 GiB pages
@@ -102,7 +109,10 @@ class Run:
             for test in (test for test in self.tests if "download" in test.labels):
                 quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
                 downloads.enter_context(subprocess.Popen(test.command, env=self.environment, **quiet))
-            return not self.targets or subprocess.run(command, env=environment, **options).returncode == 0
+            start = time.monotonic()
+            is_built = not self.targets or subprocess.run(command, env=environment, **options).returncode == 0
+            self.record({step: time.monotonic() - start})
+            return is_built
 
     def test(self):
         """Returns the failures, as last_run.failures does."""
@@ -115,7 +125,9 @@ class Run:
         if self.suite.tree == "tsan" and subprocess.run(["setarch", "-R", "true"]).returncode == 0:
             command = ["setarch", "-R", *command]
         last_run.forget(self.tree)
-        if subprocess.run(command, env=self.environment).returncode != 0:
+        status = subprocess.run(command, env=self.environment).returncode
+        self.record(last_run.durations(self.tree))
+        if status != 0:
             return last_run.failures(self.tree, self.command)
         print(f"dev: the slowest tests: {last_run.slowest(self.tree, 5)}", flush=True)
         return []
@@ -124,7 +136,7 @@ class Run:
 def build_ahead(runs):
     """Uses the processor time that tests leave. A failed build is repeated, and shown, in its turn."""
     for run in runs:
-        run.build(["nice", "-n", "19"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        run.build("(build ahead)", ["nice", "-n", "19"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
 def execute(runs):

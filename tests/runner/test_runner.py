@@ -131,6 +131,17 @@ class Runner(unittest.TestCase):
         rerun = self.run_tests(1, *shlex.split(bad.partition("rerun: ./dev test")[2]))
         self.assertIn("0% tests passed, 1 tests failed out of 1", rerun)
 
+    def test_each_run_appends_the_durations_of_its_builds_and_tests(self):
+        self.add("unit", "unit", tree="dev", how="timeout 0.2 tail -f /dev/null; touch")
+        self.add("bad", "process", "timeout 0.2 tail -f /dev/null")
+        self.run_tests(0)
+        self.run_tests(1, "--gate")
+        lines = (self.root / "build/durations.tsv").read_text(encoding="utf-8").splitlines()
+        seconds = {(suite, name): float(value) for _, suite, name, value in map(str.split, lines)}
+        rows = [("quick", "(build)"), ("quick", "unit"), ("release", "(build)"), ("release", "bad")]
+        self.assertEqual(rows, list(seconds))
+        self.assertGreaterEqual(min(seconds["quick", "(build)"], seconds["release", "bad"]), 0.2)
+
     def test_a_source_passes_only_if_its_cases_run_and_pass(self):
         for source, status in ((SAMPLE_SOURCE, 77), ("failing_test.cpp", 1), ("unknown_test.cpp", 1)):
             done = subprocess.run([SAMPLE], env={"SHOAL_TEST_SOURCE": source}, capture_output=True)
