@@ -170,6 +170,9 @@ class Updates(unittest.TestCase):
 
 if __name__ == "__main__":
     if not shutil.which("xgboost"):
+        if "Package: xgboost" not in subprocess.getoutput("apt-cache show xgboost"):
+            print("skipped: this system does not package the program xgboost")
+            sys.exit(77)
         print("skipped: XGBoost is not installed; `./dev test --full` installs it")
         sys.exit(1 if os.environ.get("CI") == "true" else 77)
     unittest.main()
