@@ -10,6 +10,7 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 
 namespace shoal::kafka {
 
@@ -18,21 +19,10 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t keys_max = 50'000;  // for all partitions together
-constexpr int ends_ms = 500;              // librdkafka's own delay before it queries an end offset
+constexpr std::chrono::milliseconds ends_timeout{
+    500};  // librdkafka's own delay before it queries an end offset
 // The keys are sampled before their source prefetches anything, so they can use its memory.
 constexpr std::size_t sample_queue_bytes = 16 * 1024 * 1024;
-
-// Returns the end offsets of all partitions. An entry without a response keeps RD_KAFKA_OFFSET_END.
-PartitionListHandle ends_of(rd_kafka_t* client, const std::map<std::string, std::uint32_t>& topics) {
-  PartitionListHandle ends(rd_kafka_topic_partition_list_new(0));
-  for (const auto& [topic, count] : topics) {
-    const auto last = static_cast<std::int32_t>(count) - 1;
-    rd_kafka_topic_partition_list_add_range(ends.get(), topic.c_str(), 0, last);
-  }
-  for (int i = 0; i < ends->cnt; ++i) ends->elems[i].offset = RD_KAFKA_OFFSET_END;
-  static_cast<void>(rd_kafka_offsets_for_times(client, ends.get(), ends_ms));
-  return ends;
-}
 
 struct Reading {
   TopicHandle topic;
@@ -52,15 +42,16 @@ class Readings {
   Readings(const Readings&) = delete;
   Readings& operator=(const Readings&) = delete;
 
-  // `end` is a partition with its end offset. Requires: the topic's lower partitions have been started.
-  Result<void> start(rd_kafka_t* client, rd_kafka_queue_t* queue, const rd_kafka_topic_partition_t& end) {
-    Reading& reading = by_topic_[end.topic];
-    if (!reading.topic) reading.topic.reset(rd_kafka_topic_new(client, end.topic, nullptr));
+  // Requires: the topic's lower partitions have been started.
+  Result<void> start(rd_kafka_t* client, rd_kafka_queue_t* queue, const journal::OffsetQuery& one,
+                     std::optional<Offset> end) {
+    Reading& reading = by_topic_[one.topic];
+    if (!reading.topic) reading.topic.reset(rd_kafka_topic_new(client, one.topic.c_str(), nullptr));
     const auto records_max = static_cast<std::int64_t>(records_max_);
-    const std::int64_t from = end.offset < 0 ? RD_KAFKA_OFFSET_TAIL(records_max)
-                                             : std::max<std::int64_t>(end.offset - records_max, 0);
-    if (rd_kafka_consume_start_queue(reading.topic.get(), end.partition, from, queue) != 0)
-      return broker_error(rd_kafka_last_error(), fmt::format("topic {}", end.topic));
+    const std::int64_t from =
+        end ? std::max<std::int64_t>(end->value - records_max, 0) : RD_KAFKA_OFFSET_TAIL(records_max);
+    if (rd_kafka_consume_start_queue(reading.topic.get(), one.partition, from, queue) != 0)
+      return broker_error(rd_kafka_last_error(), fmt::format("topic {}", one.topic));
     reading.left.push_back(records_max_);
     ++unfinished_;
     return success();
@@ -106,12 +97,17 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
   journal::KafkaConnections connections(kafka.bootstrap_servers);
   SHOAL_TRY(client, make_partition_reader(kafka, client_id, sample_queue_bytes, connections));
   const QueueHandle queue(rd_kafka_queue_new(client.get()));
-  const PartitionListHandle ends = ends_of(client.get(), topics);
-  const std::span partitions(ends->elems, static_cast<std::size_t>(ends->cnt));
+  std::vector<journal::OffsetQuery> partitions;
+  for (const auto& [topic, count] : topics) {
+    for (std::int32_t index = 0; std::cmp_less(index, count); ++index) partitions.push_back({topic, index});
+  }
+  const auto ends =
+      journal::list_offsets_once(client.get(), partitions, journal::KafkaDeadline(ends_timeout));
   Readings readings(
       std::clamp<std::size_t>(keys_max / std::max<std::size_t>(partitions.size(), 1), 1, newest_keys_max));
-  for (const rd_kafka_topic_partition_t& end : partitions)
-    SHOAL_TRYV(readings.start(client.get(), queue.get(), end));
+  for (std::size_t i = 0; i < partitions.size(); ++i)
+    SHOAL_TRYV(readings.start(client.get(), queue.get(), partitions[i],
+                              ends ? ends.value()[i].offset : std::nullopt));
   while (!readings.are_finished()) {
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) break;

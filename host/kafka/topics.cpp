@@ -19,6 +19,7 @@ namespace {
 
 using Deadline = journal::KafkaDeadline;
 using journal::MetadataScope;
+using journal::OffsetQuery;
 using std::chrono::milliseconds;
 
 // The timeout of the first attempt to fetch a group's offsets.
@@ -32,16 +33,6 @@ Error topic_error(rd_kafka_resp_err_t code, const std::string& topic, std::strin
   return broker_error(code, fmt::format("topic {}", topic), detail);
 }
 
-// librdkafka caches that a partition is unknown or has no leader, and does not ask again for many minutes.
-bool may_be_stale(rd_kafka_resp_err_t code) {
-  return code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION || code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE;
-}
-
-Error no_bounds(const std::string& topic) {
-  return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, topic,
-                     "the broker did not return the start or end offset");
-}
-
 std::vector<Setting> topic_defaults(const std::string& client_id) { return {{"client.id", client_id}}; }
 
 PartitionListHandle list_of(std::span<const TopicPartition> partitions) {
@@ -50,6 +41,12 @@ PartitionListHandle list_of(std::span<const TopicPartition> partitions) {
     rd_kafka_topic_partition_list_add(list.get(), one.topic.c_str(), one.partition.value);
   }
   return list;
+}
+
+std::vector<OffsetQuery> queries_of(std::span<const TopicPartition> partitions, std::int64_t time_ms) {
+  std::vector<OffsetQuery> queries;
+  for (const auto& [topic, partition] : partitions) queries.push_back({topic, partition.value, time_ms});
+  return queries;
 }
 
 Error request_error(rd_kafka_resp_err_t code, const std::string& what, std::string_view detail,
@@ -96,10 +93,11 @@ struct TopicClient::State {
   Result<std::vector<GroupOffset>> fetch_committed(const std::string& group,
                                                    std::span<const TopicPartition> partitions, int timeout_ms,
                                                    const std::string& isolation = "read_committed") const;
-  bool refresh(const std::set<std::string>& topics, const Deadline& deadline) const;
-  Result<std::vector<std::optional<Offset>>> listed(std::span<const TopicPartition> partitions,
-                                                    std::span<const std::int64_t> times_ms,
+  Result<std::vector<std::optional<Offset>>> listed(std::span<const OffsetQuery> queries,
                                                     const Deadline& deadline) const;
+  // `which` is RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
+  Result<std::vector<Offset>> bounds(std::span<const TopicPartition> partitions, std::int64_t which,
+                                     const Deadline& deadline) const;
   Result<std::vector<Offset>> without_commit(const StartQuestion& question,
                                              std::span<const TopicPartition> partitions,
                                              const Deadline& deadline) const;
@@ -284,59 +282,38 @@ Result<std::vector<GroupOffset>> TopicClient::State::fetch_committed(
   return offsets;
 }
 
-// Fetches the metadata of the topics again. Returns whether a request for them is worth retrying.
-bool TopicClient::State::refresh(const std::set<std::string>& topics, const Deadline& deadline) const {
-  for (const std::string& topic : topics) {
-    if (!journal::fetch_metadata(client.get(), MetadataScope::one_topic, topic, deadline)) return false;
-  }
-  return !topics.empty() && !deadline.passed();
-}
-
-// Returns the offset of each partition's first record at or after its timestamp, or nullopt if there is no
-// such record. One request is sent per broker. The timestamps -2 and -1 select the log's start and end.
-Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
-    std::span<const TopicPartition> partitions, std::span<const std::int64_t> times_ms,
-    const Deadline& deadline) const {
+// Fails if any partition does, so nullopt means that no record is as recent as the query's time.
+Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(std::span<const OffsetQuery> queries,
+                                                                      const Deadline& deadline) const {
+  const auto found = journal::list_offsets(client.get(), queries, deadline);
+  if (!found && queries.size() > 1)
+    return failure(found.error().code, fmt::format("topic {}: listing its offsets", queries.front().topic));
   std::vector<std::optional<Offset>> offsets;
-  if (partitions.empty()) return offsets;
-  PartitionListHandle asked;
-  const auto ask = [&] {
-    asked = list_of(partitions);
-    for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
-    return rd_kafka_offsets_for_times(client.get(), asked.get(), deadline.left_ms());
-  };
-  auto code = ask();
-  std::set<std::string> stale;
-  for (const auto& entry : std::span(asked->elems, partitions.size())) {
-    if (may_be_stale(code) || may_be_stale(entry.err)) stale.insert(entry.topic);
-  }
-  if (refresh(stale, deadline)) code = ask();
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return failure(code, fmt::format("topic {}: listing its offsets", partitions.front().topic));
-  }
-  for (std::size_t i = 0; i < partitions.size(); ++i) {
-    const rd_kafka_topic_partition_t& entry = asked->elems[i];
-    if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return failure(entry.err, fmt::format("topic {} partition {}", partitions[i].topic,
-                                            partitions[i].partition.value));
-    }
-    offsets.push_back(entry.offset >= 0 ? std::optional(Offset{entry.offset}) : std::nullopt);
+  for (std::size_t i = 0; i < queries.size(); ++i) {
+    const rd_kafka_resp_err_t code = found ? found.value()[i].error : found.error().code;
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR)
+      return failure(code, fmt::format("topic {} partition {}", queries[i].topic, queries[i].partition));
+    offsets.push_back(found.value()[i].offset);
   }
   return offsets;
 }
 
+Result<std::vector<Offset>> TopicClient::State::bounds(std::span<const TopicPartition> partitions,
+                                                       std::int64_t which, const Deadline& deadline) const {
+  SHOAL_TRY(found, listed(queries_of(partitions, which), deadline));
+  std::vector<Offset> offsets;
+  for (const std::optional<Offset>& offset : found) offsets.push_back(*offset);
+  return offsets;
+}
+
+// The start is fetched first, so that it cannot have passed the end.
 Result<Watermarks> TopicClient::watermarks(const std::string& topic, Partition partition,
                                            milliseconds timeout) {
   const Deadline deadline(timeout);
-  Watermarks marks;
-  const auto ask = [&] {
-    return rd_kafka_query_watermark_offsets(state_->client.get(), topic.c_str(), partition.value,
-                                            &marks.low.value, &marks.high.value, deadline.left_ms());
-  };
-  auto code = ask();
-  if (may_be_stale(code) && state_->refresh({topic}, deadline)) code = ask();
-  if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return marks;
-  return state_->failure(code, fmt::format("topic {} partition {}", topic, partition.value));
+  const TopicPartition one{topic, partition};
+  SHOAL_TRY(low, state_->bounds({&one, 1}, RD_KAFKA_OFFSET_BEGINNING, deadline));
+  SHOAL_TRY(high, state_->bounds({&one, 1}, RD_KAFKA_OFFSET_END, deadline));
+  return Watermarks{low.front(), high.front()};
 }
 
 // Fetching the offsets first waits until the group has a coordinator.
@@ -379,13 +356,9 @@ std::string TopicClient::cluster_id(milliseconds timeout) {
 Result<std::vector<std::optional<Offset>>> TopicClient::first_since(const std::string& topic,
                                                                     std::span<const PartitionTime> times,
                                                                     milliseconds timeout) {
-  std::vector<TopicPartition> partitions;
-  std::vector<std::int64_t> times_ms;
-  for (const PartitionTime& time : times) {
-    partitions.push_back({topic, time.partition});
-    times_ms.push_back(time.timestamp_ms);
-  }
-  return state_->listed(partitions, times_ms, Deadline(timeout));
+  std::vector<OffsetQuery> queries;
+  for (const PartitionTime& time : times) queries.push_back({topic, time.partition.value, time.timestamp_ms});
+  return state_->listed(queries, Deadline(timeout));
 }
 
 // The end offset is fetched before the timestamp lookup, so that a record written in between is not skipped.
@@ -393,25 +366,14 @@ Result<std::vector<Offset>> TopicClient::State::without_commit(const StartQuesti
                                                                std::span<const TopicPartition> partitions,
                                                                const Deadline& deadline) const {
   const bool from_end = question.start == config::Start::latest || question.start == config::Start::time;
-  const std::vector<std::int64_t> ends(partitions.size(),
-                                       from_end ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING);
-  SHOAL_TRY(bounds, listed(partitions, ends, deadline));
-  std::vector<std::optional<Offset>> since(partitions.size());
-  if (question.start == config::Start::time) {
-    const std::vector<std::int64_t> times(partitions.size(), question.time_ms);
-    auto found = listed(partitions, times, deadline);
-    if (!found) {
-      Error named = found.error();
-      named.message = fmt::format("looking up the offsets for the source's start time: {}", named.message);
-      return named;
-    }
-    since = std::move(found).value();
+  SHOAL_TRY(starts, bounds(partitions, from_end ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING, deadline));
+  if (question.start != config::Start::time) return starts;
+  const auto since = listed(queries_of(partitions, question.time_ms), deadline);
+  if (!since) {
+    return error(since.error().code, "looking up the offsets for the source's start time: {}",
+                 since.error().message);
   }
-  std::vector<Offset> starts;
-  for (std::size_t i = 0; i < partitions.size(); ++i) {
-    if (!bounds[i]) return no_bounds(partitions[i].topic);
-    starts.push_back(since[i].value_or(*bounds[i]));
-  }
+  for (std::size_t i = 0; i < starts.size(); ++i) starts[i] = since.value()[i].value_or(starts[i]);
   return starts;
 }
 
@@ -448,22 +410,20 @@ Result<std::vector<GroupOffset>> TopicClient::committed(const std::string& group
   return state_->committed(group, partitions, Deadline(timeout));
 }
 
-Result<std::vector<std::optional<Offset>>> TopicClient::ends(std::span<const TopicPartition> partitions,
-                                                             milliseconds timeout) {
-  const std::vector<std::int64_t> times(partitions.size(), RD_KAFKA_OFFSET_END);
-  return state_->listed(partitions, times, Deadline(timeout));
+Result<std::vector<Offset>> TopicClient::ends(std::span<const TopicPartition> partitions,
+                                              milliseconds timeout) {
+  return state_->bounds(partitions, RD_KAFKA_OFFSET_END, Deadline(timeout));
 }
 
-Result<std::vector<std::optional<Offset>>> TopicClient::uncommitted_ends(
-    std::span<const TopicPartition> partitions, milliseconds timeout) {
+Result<std::vector<Offset>> TopicClient::uncommitted_ends(std::span<const TopicPartition> partitions,
+                                                          milliseconds timeout) {
   if (!state_->uncommitted) {
     SHOAL_TRY(state,
               State::connect(state_->kafka, state_->client_id, {{"isolation.level", "read_uncommitted"}}));
     state_->uncommitted = std::move(state);
   }
   static_cast<void>(rd_kafka_poll(state_->uncommitted->client.get(), 0));
-  const std::vector<std::int64_t> times(partitions.size(), RD_KAFKA_OFFSET_END);
-  return state_->uncommitted->listed(partitions, times, Deadline(timeout));
+  return state_->uncommitted->bounds(partitions, RD_KAFKA_OFFSET_END, Deadline(timeout));
 }
 
 Result<void> TopicClient::check_leader(const std::string& topic, Partition partition, milliseconds timeout) {

@@ -54,8 +54,9 @@ struct Watermarks {
 
 // A client for blocking requests, each with a timeout. It joins no group, fetches no records, and never
 // creates a topic implicitly. The host owns the client, and only one thread may call it at a time.
-// Errors: not_found (the topic or partition does not exist), unreachable (no broker responded in time),
-// refused (not authorized), failed (anything else, with librdkafka's message). [control]
+// A request for offsets waits for the partitions' leaders, and fails as a whole if one partition fails.
+// Errors: not_found (the topic or partition does not exist), unreachable (no broker or leader responded in
+// time), refused (not authorized), failed (anything else, with librdkafka's message). [control]
 class TopicClient {
  public:
   // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
@@ -102,11 +103,11 @@ class TopicClient {
   std::string cluster_id(std::chrono::milliseconds timeout);
 
   // The end offset of each partition, in order. It precedes the records of open transactions.
-  Result<std::vector<std::optional<Offset>>> ends(std::span<const TopicPartition> partitions,
-                                                  std::chrono::milliseconds timeout);
+  Result<std::vector<Offset>> ends(std::span<const TopicPartition> partitions,
+                                   std::chrono::milliseconds timeout);
   // Like `ends`, but returns the high watermarks, which include those records.
-  Result<std::vector<std::optional<Offset>>> uncommitted_ends(std::span<const TopicPartition> partitions,
-                                                              std::chrono::milliseconds timeout);
+  Result<std::vector<Offset>> uncommitted_ends(std::span<const TopicPartition> partitions,
+                                               std::chrono::milliseconds timeout);
 
   // Fails with unreachable if the partition has no leader.
   Result<void> check_leader(const std::string& topic, Partition partition, std::chrono::milliseconds timeout);

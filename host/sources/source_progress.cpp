@@ -90,7 +90,7 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   for (const engine::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
   const std::int64_t began_ms = engine::wall_clock_ns() / engine::ns_per_ms;
   const auto ends = topics.ends(asked, options_.request_timeout);
-  std::vector<std::optional<Offset>> uncommitted(asked.size());
+  std::vector<Offset> uncommitted(asked.size(), Offset{engine::unknown_offset});
   std::string failure = ends ? "" : ends.error().message;
   if (ends && options_.source->time.idle_after_ms) {
     auto found = topics.uncommitted_ends(asked, options_.request_timeout);
@@ -99,11 +99,9 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   }
   note_failure(probe_, std::move(failure), Clock::now());
   for (std::size_t i = 0; i < partitions.size(); ++i) {
-    partitions[i].counters->probed_end =
-        ends ? ends.value()[i].value_or(Offset{engine::unknown_offset}).value : engine::unanswered_offset;
-    partitions[i].counters->probed_uncommitted_end =
-        uncommitted[i].value_or(Offset{engine::unknown_offset}).value;
-    if (ends && ends.value()[i]) partitions[i].counters->probed_ms = began_ms;
+    partitions[i].counters->probed_end = ends ? ends.value()[i].value : engine::unanswered_offset;
+    partitions[i].counters->probed_uncommitted_end = uncommitted[i].value;
+    if (ends) partitions[i].counters->probed_ms = began_ms;
   }
   if (ends) {
     probe_due_ = Clock::now() + probe_interval;
@@ -144,8 +142,7 @@ std::vector<bool> SourceProgress::find_behind(kafka::TopicClient& topics, const 
   if (asked.empty()) return behind;
   const auto ends = topics.ends(asked, timeout);
   for (std::size_t i = 0; ends && i < asked.size(); ++i)
-    behind[indices[i]] =
-        ends.value()[i] && *ends.value()[i] > Offset{partitions[indices[i]].counters->position};
+    behind[indices[i]] = ends.value()[i] > Offset{partitions[indices[i]].counters->position};
   return behind;
 }
 

@@ -23,8 +23,7 @@ class AuditBroker final : public OutputAudit::Broker {
     kafka_.client["isolation.level"] = "read_committed";
   }
 
-  Result<std::vector<std::optional<Offset>>> stable_offsets(
-      std::span<const kafka::TopicPartition> partitions) override {
+  Result<std::vector<Offset>> stable_offsets(std::span<const kafka::TopicPartition> partitions) override {
     if (!client_) {
       SHOAL_TRY(client, kafka::TopicClient::create(kafka_, client_id_));
       client_ = std::move(client);
@@ -112,8 +111,7 @@ void OutputAudit::check(Broker& broker, std::int64_t now_ms, std::int64_t timeou
     if (!stable && stable.error().code == ErrorCode::unreachable) return;
     for (std::size_t i = 0; stable && i < partitions.size(); ++i) {
       const Key key(topic, partitions[i].partition);
-      if (!stable.value()[i]) continue;
-      for (const Offset offset : advance(key, *stable.value()[i], now_ms, timeout_ms)) {
+      for (const Offset offset : advance(key, stable.value()[i], now_ms, timeout_ms)) {
         const Result<bool> is_aborted = broker.is_aborted(partitions[i], offset);
         // Without the right to read the topic, there is nothing to wait for.
         if (!is_aborted && is_aborted.error().code != ErrorCode::refused) return;

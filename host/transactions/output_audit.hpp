@@ -26,8 +26,7 @@ class OutputAudit {
   class Broker {
    public:
     virtual ~Broker() = default;
-    virtual Result<std::vector<std::optional<Offset>>> stable_offsets(
-        std::span<const kafka::TopicPartition>) = 0;
+    virtual Result<std::vector<Offset>> stable_offsets(std::span<const kafka::TopicPartition>) = 0;
     // Requires: the offset is below the last stable offset.
     virtual Result<bool> is_aborted(const kafka::TopicPartition& partition, Offset offset) = 0;
   };

@@ -6,7 +6,6 @@
 #include <cstring>
 #include <mutex>
 #include <random>
-#include <span>
 #include <utility>
 
 #include "journal/application_type.hpp"
@@ -25,16 +24,6 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::size_t partitions_at_once = 32;  // fetched concurrently
-// The time that librdkafka needs for an offset request is quadratic in the number of its partitions.
-constexpr int ends_at_once = 256;
-
-// These errors occur during a leader election, or before all brokers know of the topic.
-bool has_no_leader_yet(rd_kafka_resp_err_t code) {
-  return code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
-         code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
-         code == RD_KAFKA_RESP_ERR_UNKNOWN_LEADER_EPOCH || code == RD_KAFKA_RESP_ERR_FENCED_LEADER_EPOCH ||
-         code == RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE || code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
-}
 
 ErrorCode admin_code(rd_kafka_resp_err_t code) {
   switch (code) {
@@ -198,25 +187,19 @@ Result<KafkaTopicSettings> KafkaAdmin::State::prepare_settings(const std::string
 
 // --- Which journal it is --------------------------------------------------------------------------
 
-// librdkafka's watermark query is not used, because it returns wrong offsets after one of its requests has
-// failed.
 Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& topic, std::int32_t first,
                                                              std::uint32_t count, std::int64_t which,
                                                              const KafkaDeadline& deadline) const {
-  for (;;) {
-    const KafkaListHandle asked(rd_kafka_topic_partition_list_new(static_cast<int>(count)));
-    for (std::int32_t i = 0; std::cmp_less(i, count); ++i)
-      rd_kafka_topic_partition_list_add(asked.get(), topic.c_str(), first + i)->offset = which;
-    auto code = rd_kafka_offsets_for_times(consumer.get(), asked.get(), deadline.left_ms());
-    std::vector<std::int64_t> ends(count);
-    for (const auto& each : std::span(asked->elems, count)) {
-      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = each.err;
-      ends[static_cast<std::size_t>(each.partition - first)] = each.offset;
-    }
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return ends;
-    if (!has_no_leader_yet(code) || deadline.passed()) return failure(code, "topic " + topic);
-    back_off(consumer.get(), deadline);
+  std::vector<OffsetQuery> queries;
+  for (std::int32_t i = 0; std::cmp_less(i, count); ++i) queries.push_back({topic, first + i, which});
+  const ListedOffsets listed = list_offsets(consumer.get(), queries, deadline);
+  if (!listed) return failure(listed.error().code, "topic " + topic);
+  std::vector<std::int64_t> ends;
+  for (const auto& [offset, code] : listed.value()) {
+    if (!offset) return failure(code, "topic " + topic);
+    ends.push_back(offset->value);
   }
+  return ends;
 }
 
 Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string& topic,
@@ -469,27 +452,18 @@ Result<KafkaEnds> KafkaAdmin::ends(const std::map<std::string, std::uint32_t>& s
 }
 
 Result<KafkaEnds> KafkaAdmin::ends_of_shards(const ShardsByType& shards, milliseconds timeout) {
-  KafkaEnds found;
-  const std::string& prefix = state_->options.topic_prefix;
-  std::vector<KafkaListHandle> requests;
+  std::vector<OffsetQuery> queries;
   for (const auto& [type, of_type] : shards) {
-    const std::string topic = prefix + type;
-    for (const ShardId shard : of_type) {
-      const auto partition = static_cast<std::int32_t>(shard.value);
-      if (requests.empty() || requests.back()->cnt == ends_at_once)
-        requests.emplace_back(rd_kafka_topic_partition_list_new(ends_at_once));
-      rd_kafka_topic_partition_list_add(requests.back().get(), topic.c_str(), partition)->offset =
-          RD_KAFKA_OFFSET_END;
-    }
+    for (const ShardId shard : of_type)
+      queries.push_back({state_->options.topic_prefix + type, static_cast<std::int32_t>(shard.value)});
   }
-  const KafkaDeadline deadline(timeout);
-  for (const KafkaListHandle& asked : requests) {
-    const auto code = rd_kafka_offsets_for_times(state_->consumer.get(), asked.get(), deadline.left_ms());
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "topics");
-    for (const auto& answer : std::span(asked->elems, static_cast<std::size_t>(asked->cnt))) {
-      if (answer.err != RD_KAFKA_RESP_ERR_NO_ERROR || answer.offset < 0) continue;
-      const TypeNumber type = type_number(std::string_view(answer.topic).substr(prefix.size()));
-      found[{type, ShardId(static_cast<std::uint32_t>(answer.partition))}] = Offset(answer.offset);
+  const ListedOffsets listed = list_offsets_once(state_->consumer.get(), queries, KafkaDeadline(timeout));
+  if (!listed) return state_->failure(listed.error().code, "topics");
+  KafkaEnds found;
+  auto next = listed.value().begin();
+  for (const auto& [type, of_type] : shards) {
+    for (const ShardId shard : of_type) {
+      if (const std::optional<Offset> end = (next++)->offset) found[{type_number(type), shard}] = *end;
     }
   }
   return found;

@@ -88,7 +88,8 @@ class KafkaAdmin {
   // Returns the shards that cannot be recovered, because Kafka has deleted the beginning of their log.
   Result<std::vector<ShardId>> cut_shards(const std::string& type, std::uint32_t shards,
                                           std::chrono::milliseconds timeout);
-  // Returns the end offsets of all shards. `shards` has each type's shard count.
+  // Both return the shards' end offsets. They omit a shard whose partition has no leader, so that it does not
+  // delay the others. Here, `shards` has each type's shard count.
   Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
                          std::chrono::milliseconds timeout);
   using ShardsByType = std::map<std::string, std::set<ShardId>>;

@@ -1,9 +1,31 @@
 #include "journal/kafka/kafka_requests.hpp"
 
-#include <optional>
+#include <set>
 
 namespace shoal::journal {
 namespace {
+
+// The time that librdkafka needs for an offset request is quadratic in the number of its partitions.
+constexpr std::size_t offset_queries_at_once = 256;
+// An attempt with less time would probably replace the cause of the failure with a timeout.
+constexpr int attempt_ms_min = 200;
+
+// These errors occur during a leader election, or while the client or a broker has stale metadata.
+bool is_retriable(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
+         code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
+         code == RD_KAFKA_RESP_ERR_UNKNOWN_LEADER_EPOCH || code == RD_KAFKA_RESP_ERR_FENCED_LEADER_EPOCH ||
+         code == RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE || code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
+         code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+}
+
+// librdkafka reports here what its cached metadata lacks. An entry that has failed still holds its query.
+ListedOffset listed_offset(const OffsetQuery& query, const rd_kafka_topic_partition_t& entry) {
+  if (entry.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return {{}, RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION};
+  if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) return {{}, entry.err};
+  if (entry.offset >= 0) return {Offset(entry.offset)};
+  return {{}, query.time_ms < 0 ? RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE : RD_KAFKA_RESP_ERR_NO_ERROR};
+}
 
 std::optional<KafkaFailure> failure_of(const rd_kafka_ConfigResource_t* resource) {
   const rd_kafka_resp_err_t code = rd_kafka_ConfigResource_error(resource);
@@ -40,6 +62,49 @@ KafkaResult<FoundTopic> find_topic(rd_kafka_t* client, MetadataScope scope, cons
     }
     if (at->err != RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE || deadline.passed()) return KafkaFailure{at->err};
     back_off(client, deadline);
+  }
+}
+
+ListedOffsets list_offsets_once(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+                                const KafkaDeadline& deadline) {
+  std::vector<ListedOffset> listed;
+  while (listed.size() < queries.size()) {
+    const auto batch =
+        queries.subspan(listed.size(), std::min(queries.size() - listed.size(), offset_queries_at_once));
+    const KafkaListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(batch.size())));
+    for (const auto& [topic, partition, time_ms] : batch)
+      rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), partition)->offset = time_ms;
+    const auto code = rd_kafka_offsets_for_times(client, list.get(), deadline.left_ms());
+    // librdkafka also calls the partitions unknown if they exist, but none has a leader.
+    if (code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION &&
+        list->elems[0].err == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE)
+      return KafkaFailure{RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE};
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return KafkaFailure{code};
+    for (std::size_t i = 0; i < batch.size(); ++i) listed.push_back(listed_offset(batch[i], list->elems[i]));
+  }
+  return listed;
+}
+
+// librdkafka caches that a partition is unknown or has no leader, and does not ask again for many minutes. A
+// partition that is still unknown after one refresh does not exist. But if the client knew it earlier in this
+// call, the metadata may be from a broker that has not yet learned of a new topic.
+ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+                           const KafkaDeadline& deadline) {
+  bool was_known = false;
+  for (bool is_retry = false;; is_retry = true) {
+    ListedOffsets listed = list_offsets_once(client, queries, deadline);
+    std::set<std::string> stale;
+    for (std::size_t i = 0; i < queries.size(); ++i) {
+      const rd_kafka_resp_err_t code = listed ? listed.value()[i].error : listed.error().code;
+      if (!is_retriable(code)) continue;
+      stale.insert(queries[i].topic);
+      was_known = was_known || code != RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    }
+    if (stale.empty() || (is_retry && !was_known)) return listed;
+    if (is_retry) back_off(client, deadline);
+    if (deadline.left_ms() < attempt_ms_min) return listed;
+    for (const std::string& topic : stale)
+      SHOAL_TRYV(fetch_metadata(client, MetadataScope::one_topic, topic, deadline));
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
-// The blocking metadata and admin requests that the journal and host/kafka share. They return librdkafka's
-// error codes, and leave the wording to the caller, who knows what the topic is for. [any-thread]
+// The blocking metadata, offset and admin requests that the journal and host/kafka share. They return
+// librdkafka's error codes, and leave the wording to the caller, who knows what the topic is for.
+// [any-thread]
 
 #include <librdkafka/rdkafka.h>
 
@@ -9,12 +10,15 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_options.hpp"
+#include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::journal {
@@ -63,6 +67,30 @@ struct FoundTopic {
 // Looks a topic up, and retries until the deadline while its leaders are being elected.
 KafkaResult<FoundTopic> find_topic(rd_kafka_t* client, MetadataScope scope, const std::string& topic,
                                    const KafkaDeadline& deadline);
+
+struct OffsetQuery {
+  std::string topic;
+  std::int32_t partition = 0;
+  // Selects the first record at or after this time, or is RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
+  std::int64_t time_ms = RD_KAFKA_OFFSET_END;
+};
+
+struct ListedOffset {
+  std::optional<Offset> offset;  // empty after an error, or if no record is as recent as the query's time
+  rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;
+};
+
+using ListedOffsets = KafkaResult<std::vector<ListedOffset>>;
+
+// Returns an entry for each query, in order, and does not retry. A partition that is unknown or has no leader
+// gets an error of its own, unless all do. A broker's error or silence fails the whole call.
+ListedOffsets list_offsets_once(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+                                const KafkaDeadline& deadline);
+// Like `list_offsets_once`, but refreshes the metadata and retries until the deadline while a leader is
+// missing. Use it instead of librdkafka's watermark query, which can succeed with wrong offsets after one of
+// its two requests has failed.
+ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+                           const KafkaDeadline& deadline);
 
 struct NewKafkaTopic {
   std::string name;

@@ -145,7 +145,7 @@ Result<bool> Bookmarks::have_other_offsets(std::span<const Bookmark> bookmarks) 
   if (anchored.empty()) return false;
   SHOAL_TRY(ends, client_->ends(partitions, bookmark_timeout));
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    if (ends[i] && *ends[i] < anchored[i]->next) return true;
+    if (ends[i] < anchored[i]->next) return true;
   }
   bool differs = false;
   const auto visit = [&](std::size_t index, const kafka::ScannedRecord& record) {

@@ -66,8 +66,7 @@ Result<LetterRanges> LetterTopics::extent(const std::string& topic) {
   SHOAL_TRY(ends, client_->ends(partitions, letter_kafka_timeout));
   LetterRanges found{topic};
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    if (ends[i] && ends[i]->value > 0)
-      found.ranges.push_back({partitions[i].partition.value, 0, ends[i]->value});
+    if (ends[i].value > 0) found.ranges.push_back({partitions[i].partition.value, 0, ends[i].value});
   }
   return found;
 }

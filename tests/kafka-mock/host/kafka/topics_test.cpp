@@ -16,6 +16,8 @@ namespace {
 
 using testing::HasSubstr;
 
+constexpr int not_leader_for_partition = 6;  // Kafka's error code
+
 class TopicClientTest : public testing::Test {
  protected:
   TestCluster cluster;
@@ -66,7 +68,7 @@ TEST_F(TopicClientTest, ListsOffsetsAgainWhenAPartitionHasGotALeader) {
   ASSERT_FALSE(client->check_leader("flights", Partition{0}, test_deadline));
   ASSERT_FALSE(client->ends(partitions, std::chrono::seconds(2)));
   cluster.set_has_leader("flights", true);
-  EXPECT_TRUE(client->ends(partitions, test_deadline) || client->ends(partitions, test_deadline));
+  EXPECT_TRUE(client->ends(partitions, test_deadline));
 }
 
 TEST_F(TopicClientTest, CreatesATopicWithoutAnAdminApi) {
@@ -93,6 +95,36 @@ TEST_F(TopicClientTest, GivesWatermarks) {
   const auto missing = client->watermarks("marks", Partition{7}, std::chrono::seconds(2));
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, ErrorCode::not_found) << missing.error().message;
+}
+
+// librdkafka's watermark query often returns the end offset twice if only its first request fails.
+TEST_F(TopicClientTest, AFailedOffsetRequestNeverGivesWrongWatermarks) {
+  cluster.make_topic("marks", 1);
+  fill(cluster.config(), "marks", 1, 25);
+  int answers = 0;
+  for (int round = 0; round < 200; ++round) {
+    cluster.fail_requests(api_list_offsets, not_leader_for_partition, 1);
+    const auto marks = client->watermarks("marks", Partition{0}, test_deadline);
+    if (!marks) continue;
+    ASSERT_EQ(marks.value().low, Offset{0}) << "round " << round;
+    ASSERT_EQ(marks.value().high, Offset{25}) << "round " << round;
+    ++answers;
+  }
+  EXPECT_GT(answers, 0);
+}
+
+TEST_F(TopicClientTest, APartitionWithoutALeaderFailsTheRequestForOffsets) {
+  cluster.make_topic("flights", 2);
+  cluster.set_has_leader("flights", false);
+  const std::chrono::seconds timeout(1);
+  const std::array<PartitionTime, 2> times{{{Partition{1}, 1'000}, {Partition{0}, 1'000}}};
+  const auto since = client->first_since("flights", times, timeout);
+  ASSERT_FALSE(since);
+  EXPECT_EQ(since.error().code, ErrorCode::unreachable) << since.error().message;
+  const auto marks = client->watermarks("flights", Partition{0}, timeout);
+  ASSERT_FALSE(marks);
+  EXPECT_EQ(marks.error().code, ErrorCode::unreachable) << marks.error().message;
+  EXPECT_TRUE(client->watermarks("flights", Partition{1}, test_deadline));
 }
 
 TEST_F(TopicClientTest, StartsWhereTheSourceSays) {

@@ -23,8 +23,8 @@ class OutputAuditTest : public testing::Test, OutputAudit::Broker {
     return codes;
   }
 
-  Result<std::vector<std::optional<Offset>>> stable_offsets(std::span<const kafka::TopicPartition>) override {
-    return std::vector<std::optional<Offset>>{stable_};
+  Result<std::vector<Offset>> stable_offsets(std::span<const kafka::TopicPartition>) override {
+    return std::vector<Offset>{stable_};
   }
   Result<bool> is_aborted(const kafka::TopicPartition&, Offset) override { return is_aborted_; }
 
