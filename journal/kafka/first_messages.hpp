@@ -1,18 +1,15 @@
 #pragma once
-// FirstMessages reads the first journal message from each of several partitions of a journal topic at once. A
-// journal message is a Kafka record that Shoal wrote; records from other programs are skipped. A partition is
-// fetched until a message names its writer, which is normally the first one, or the partition ends.
-//
-// One thread uses the object. The consumer must outlive the object, and must not fetch these partitions for
-// anyone else meanwhile.
+// read_first_messages reads the first journal message from each of several partitions of a journal topic at
+// once. A journal message is a Kafka record that Shoal wrote; records from other programs are skipped. A
+// partition is fetched until a message names its writer, which is normally the first one, or it ends.
 
 #include <cstdint>
+#include <functional>
 #include <map>
-#include <optional>
 #include <string>
 
-#include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 #include "journal/writer.hpp"
 #include "shoal/base/result.hpp"
 
@@ -26,32 +23,13 @@ struct FirstMessage {
   Writer writer;
 };
 
-class FirstMessages {
- public:
-  using Starts = std::map<std::int32_t, std::int64_t>;  // the log start offset of each partition
-  using Found = std::map<std::int32_t, FirstMessage>;   // omits partitions that never had a message
+using LogStarts = std::map<std::int32_t, std::int64_t>;      // the log start offset of each partition
+using FirstMessages = std::map<std::int32_t, FirstMessage>;  // omits partitions that never had a message
 
-  FirstMessages(rd_kafka_t* consumer, std::string topic, const Starts& starts);
-  ~FirstMessages();
-  FirstMessages(const FirstMessages&) = delete;
-  FirstMessages& operator=(const FirstMessages&) = delete;
-
-  // Waits for one Kafka record, and returns librdkafka's error code. Fails with `refused` if the message is
-  // damaged, or if all messages of a partition have been deleted.
-  Result<rd_kafka_resp_err_t> read(int timeout_ms);
-  bool is_done() const { return open_.empty(); }
-  const Found& found() const { return found_; }
-
- private:
-  // Returns whether the message is of a kind that names its writer.
-  Result<bool> take(const rd_kafka_message_t& record, Offset start);
-
-  std::string topic_;
-  KafkaTopicHandle handle_;
-  KafkaQueueHandle queue_;
-  // The partitions that are still being fetched, each with the offset of its first Kafka record of any kind.
-  std::map<std::int32_t, std::optional<Offset>> open_;
-  Found found_;
-};
+// Fails with `refused` if a message is damaged, or if all messages of a partition have been deleted.
+// `failure` words librdkafka's errors. Requires: the consumer is fit for `PartitionScans`. [any-thread]
+Result<FirstMessages> read_first_messages(rd_kafka_t* consumer, const std::string& topic,
+                                          const LogStarts& starts, const KafkaDeadline& deadline,
+                                          const std::function<Error(rd_kafka_resp_err_t)>& failure);
 
 }  // namespace shoal::journal

@@ -16,6 +16,7 @@
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/kafka/kafka_requests.hpp"
 #include "journal/kafka/missing_acl.hpp"
+#include "journal/kafka/partition_scans.hpp"
 #include "journal/unfinished_import.hpp"
 
 namespace shoal::journal {
@@ -63,8 +64,8 @@ struct KafkaAdmin::State {
   // RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
   Result<std::vector<std::int64_t>> ends_of(const std::string& topic, std::int32_t first, std::uint32_t count,
                                             std::int64_t which, const KafkaDeadline& deadline) const;
-  Result<FirstMessages::Found> first_messages(const std::string& topic, const FirstMessages::Starts& starts,
-                                              const KafkaDeadline& deadline) const;
+  Result<FirstMessages> first_messages(const std::string& topic, const LogStarts& starts,
+                                       const KafkaDeadline& deadline) const;
   Result<std::optional<FirstMessage>> first_message(const std::string& topic, std::int32_t partition,
                                                     const KafkaDeadline& deadline) const;
   Result<void> check_offsets(const std::string& topic, std::uint32_t partitions, milliseconds timeout) const;
@@ -202,17 +203,10 @@ Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& 
   return ends;
 }
 
-Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string& topic,
-                                                               const FirstMessages::Starts& starts,
-                                                               const KafkaDeadline& deadline) const {
-  FirstMessages reader(consumer.get(), topic, starts);
-  while (!reader.is_done()) {
-    SHOAL_TRY(code, reader.read(deadline.left_ms()));
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
-    if (!reader.is_done() && deadline.passed())
-      return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
-  }
-  return reader.found();
+Result<FirstMessages> KafkaAdmin::State::first_messages(const std::string& topic, const LogStarts& starts,
+                                                        const KafkaDeadline& deadline) const {
+  return read_first_messages(consumer.get(), topic, starts, deadline,
+                             [&](rd_kafka_resp_err_t code) { return failure(code, "topic " + topic); });
 }
 
 // Returns nullopt if the partition has never had a message. The message is fetched by explicit offset,
@@ -233,7 +227,7 @@ Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uin
   const KafkaDeadline deadline(timeout);
   SHOAL_TRY(begins, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_BEGINNING, deadline));
   SHOAL_TRY(ends, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_END, deadline));
-  FirstMessages::Starts group;
+  LogStarts group;
   for (std::uint32_t i = 0; i < partitions; ++i) {
     if (begins[i] == 0 && ends[i] > 0) group[static_cast<std::int32_t>(i)] = 0;
     if (group.size() < partitions_at_once && i + 1 < partitions) continue;
@@ -327,14 +321,20 @@ Result<KafkaCatalog> KafkaAdmin::catalog(milliseconds timeout, Notes* notes) {
   if (found.partitions == 0) return entries;
   SHOAL_TRY(ends, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_END, deadline));
   if (ends.front() == 0) return entries;
-  const auto apply = [&entries, notes](std::string_view key, std::string_view value) {
-    if (notes != nullptr) apply_note_record(*notes, std::string(key), value);
-    apply_catalog_record(entries, std::string(key), value);
-  };
   const std::lock_guard lock(state_->catalog_mutex);
-  if (const auto read = read_first_partition(state_->consumer.get(), topic, apply, deadline); !read)
-    return state_->failure(read.error().code, "topic " + topic);
-  return entries;
+  PartitionScans scans(state_->consumer.get());
+  if (const auto started = scans.start(topic, 0, RD_KAFKA_OFFSET_BEGINNING); !started)
+    return state_->failure(started.error().code, "topic " + topic);
+  while (const auto fetched = scans.next(deadline)) {
+    const rd_kafka_message_t& record = *fetched->message;
+    if (record.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return entries;
+    if (record.err != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(record.err, "topic " + topic);
+    const std::string key(std::string_view(static_cast<const char*>(record.key), record.key_len));
+    const std::string_view value(static_cast<const char*>(record.payload), record.len);
+    if (notes != nullptr) apply_note_record(*notes, key, value);
+    apply_catalog_record(entries, key, value);
+  }
+  return state_->failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
 }
 
 // The catalog is read first and written last, so it lists only topics that have their identity.

@@ -200,27 +200,6 @@ KafkaResult<void> alter_topic(rd_kafka_t* client, const std::string& topic,
   return success();
 }
 
-KafkaResult<void> read_first_partition(
-    rd_kafka_t* consumer, const std::string& topic,
-    const std::function<void(std::string_view key, std::string_view value)>& visit,
-    const KafkaDeadline& deadline) {
-  const KafkaTopicHandle handle(rd_kafka_topic_new(consumer, topic.c_str(), nullptr));
-  const KafkaQueueHandle queue(rd_kafka_queue_new(consumer));
-  if (rd_kafka_consume_start_queue(handle.get(), 0, RD_KAFKA_OFFSET_BEGINNING, queue.get()) != 0)
-    return KafkaFailure{rd_kafka_last_error()};
-  rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
-  while (code == RD_KAFKA_RESP_ERR_NO_ERROR) {
-    const KafkaMessageHandle record(rd_kafka_consume_queue(queue.get(), deadline.left_ms()));
-    code = record ? record->err : RD_KAFKA_RESP_ERR__TIMED_OUT;
-    if (!record || code != RD_KAFKA_RESP_ERR_NO_ERROR) break;
-    visit({static_cast<const char*>(record->key), record->key_len},
-          {static_cast<const char*>(record->payload), record->len});
-  }
-  rd_kafka_consume_stop(handle.get(), 0);
-  if (code != RD_KAFKA_RESP_ERR__PARTITION_EOF) return KafkaFailure{code};
-  return success();
-}
-
 KafkaResult<KafkaEventHandle> await_admin_result(rd_kafka_queue_t* results, const KafkaDeadline& deadline) {
   KafkaEventHandle event(rd_kafka_queue_poll(results, deadline.left_ms()));
   if (!event) return KafkaFailure{RD_KAFKA_RESP_ERR__TIMED_OUT};

@@ -8,12 +8,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "journal/kafka/kafka_handles.hpp"
@@ -115,13 +113,6 @@ KafkaResult<DescribedTopic> describe_topic(rd_kafka_t* client, const std::string
 KafkaResult<void> alter_topic(rd_kafka_t* client, const std::string& topic,
                               const std::map<std::string, std::string>& settings,
                               const KafkaDeadline& deadline);
-
-// Passes each record of partition 0 to `visit`. Requires: the consumer reports the end of a partition, and is
-// not fetching this one.
-KafkaResult<void> read_first_partition(
-    rd_kafka_t* consumer, const std::string& topic,
-    const std::function<void(std::string_view key, std::string_view value)>& visit,
-    const KafkaDeadline& deadline);
 
 // Waits for the result of an admin request. Each request needs its own queue, so that a late response is not
 // mistaken for that of another request.

@@ -5,7 +5,7 @@ target_link_libraries(kafka_test_cluster
 shoal_precompiled(kafka_test_cluster tests)
 
 shoal_test(mock_host_kafka LABEL kafka-mock TIMEOUT 120
-  THREADED lane_consumer_test.cpp producer_test.cpp topics_test.cpp
+  THREADED lane_consumer_test.cpp newest_keys_test.cpp producer_test.cpp record_scan_test.cpp topics_test.cpp
   LINKS kafka_test_cluster)
 
 # These run against a real broker, too: SHOAL_TEST_BOOTSTRAP=HOST:PORT names it.
