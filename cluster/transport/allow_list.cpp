@@ -7,12 +7,11 @@
 
 #include "cluster/transport/key_file.hpp"
 #include "cluster/transport/node.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::transport {
 
 namespace {
-
-constexpr mode_t readable_by_all = 0644;
 
 bool is_word(std::string_view text) {
   return !text.empty() && std::ranges::none_of(text, [](char c) { return c == ' ' || (c & 0x7f) < ' '; });
@@ -44,8 +43,8 @@ std::size_t line_with(std::string_view text, const PublicKey& key) {
 }  // namespace
 
 Result<AllowList> AllowList::read(const std::filesystem::path& path) {
-  SHOAL_TRY(file, read_file(path));
-  return parse(file.text, path);
+  SHOAL_TRY(text, read_key_file(path));
+  return parse(text, path);
 }
 
 Result<AllowList> AllowList::parse(std::string_view text, const std::filesystem::path& path) {
@@ -108,9 +107,9 @@ std::vector<PublicKey> AllowList::keys_for(std::string_view address, std::string
 }
 
 Result<void> allow(const std::filesystem::path& path, const AllowedNode& node) {
-  auto file = read_file(path);
+  auto file = read_key_file(path);
   if (!file && file.error().code != ErrorCode::not_found) return std::move(file).error();
-  std::string text = file ? std::move(file).value().text : "";
+  std::string text = file ? std::move(file).value() : "";
   if (const std::size_t number = line_with(text, node.key)) text = without_line(text, number);
   if (!text.empty() && text.back() != '\n') text += '\n';
   // The entry is validated first, so that a value that does not fit on one line is never written to the file.
@@ -118,16 +117,16 @@ Result<void> allow(const std::filesystem::path& path, const AllowedNode& node) {
   SHOAL_TRYV(alone.add(node));
   text += line_of(node);
   SHOAL_TRYV(AllowList::parse(text, path));
-  return replace_file(path, text, readable_by_all);
+  return replace_file(path, text, public_file_mode);
 }
 
 Result<void> revoke(const std::filesystem::path& path, const PublicKey& key) {
-  SHOAL_TRY(file, read_file(path));
-  const std::size_t number = line_with(file.text, key);
+  SHOAL_TRY(text, read_key_file(path));
+  const std::size_t number = line_with(text, key);
   if (number == 0) {
     return error(ErrorCode::not_found, "{} has no entry for key {}", path.string(), to_hex(key));
   }
-  return replace_file(path, without_line(file.text, number), readable_by_all);
+  return replace_file(path, without_line(text, number), public_file_mode);
 }
 
 }  // namespace shoal::transport

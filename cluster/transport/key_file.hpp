@@ -1,7 +1,5 @@
 #pragma once
-// These functions read and write the text files that contain the transport's keys.
-
-#include <sys/types.h>
+// These functions read the text files that contain the transport's keys.
 
 #include <filesystem>
 #include <string>
@@ -14,19 +12,8 @@ namespace shoal::transport {
 
 inline constexpr std::size_t key_file_bytes_max = 1024 * 1024;
 
-struct FileText {
-  std::string text;
-  mode_t mode = 0;
-  uid_t owner = 0;
-};
-
-// Fails with not_found, or with `failed` and the system's reason.
-Result<FileText> read_file(const std::filesystem::path& path);
-
-// Creates the file atomically. If the file exists, it is left unchanged and the error is already_exists.
-Result<void> create_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
-// Replaces the file atomically, even across a crash.
-Result<void> replace_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
+// Fails as `read_file` does.
+Result<std::string> read_key_file(const std::filesystem::path& path);
 
 struct FileLine {
   std::size_t number = 0;

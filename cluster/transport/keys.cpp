@@ -1,6 +1,7 @@
 #include "cluster/transport/keys.hpp"
 
 #include <sodium.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -8,13 +9,13 @@
 
 #include "cluster/transport/key_file.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::transport {
 
 namespace {
 
 constexpr std::size_t hex_digits = 2 * key_bytes;
-constexpr mode_t owner_only = 0600;
 constexpr mode_t others_mode = 0077;
 constexpr mode_t group_read_mode = 0040;
 
@@ -60,7 +61,7 @@ std::optional<PublicKey> key_from_hex(std::string_view hex) {
 }
 
 Result<void> write_key_pair(const std::filesystem::path& path, const KeyPair& pair) {
-  return create_file(path, text_of(pair), owner_only);
+  return create_file(path, text_of(pair));
 }
 
 Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& pair) {
@@ -70,14 +71,17 @@ Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& 
     return error(errno == ENOENT ? ErrorCode::not_found : ErrorCode::failed,
                  "{} cannot be backed up as {}: {}", path.string(), old.string(), std::strerror(errno));
   }
-  return replace_file(path, text_of(pair), owner_only);
+  return replace_file(path, text_of(pair));
 }
 
 Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
-  SHOAL_TRY(file, read_file(path));
+  SHOAL_TRY(text, read_key_file(path));
+  struct stat file {};
+  if (::stat(path.c_str(), &file) != 0)
+    return error(ErrorCode::failed, "{} cannot be inspected: {}", path.string(), std::strerror(errno));
   // Root may let a group read the key, which is how Kubernetes passes a Secret to another user (fsGroup).
-  const mode_t forbidden = file.owner == 0 ? others_mode & ~group_read_mode : others_mode;
-  if ((file.mode & forbidden) != 0) {
+  const mode_t forbidden = file.st_uid == 0 ? others_mode & ~group_read_mode : others_mode;
+  if ((file.st_mode & forbidden) != 0) {
     return error(ErrorCode::bad_config,
                  "{0} holds a secret key but is readable by others: chmod 600 {0}, and generate a new key if "
                  "it may have leaked",
@@ -86,7 +90,7 @@ Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
   KeyPair pair;
   bool has_public = false;
   bool has_secret = false;
-  for (const FileLine& line : lines_of(file.text)) {
+  for (const FileLine& line : lines_of(text)) {
     const bool is_pair = line.words.size() == 2;
     if (is_pair && line.words[0] == "public" && !has_public) {
       has_public = read_hex(line.words[1], pair.public_key.bytes);

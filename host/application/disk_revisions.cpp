@@ -6,9 +6,9 @@
 #include <string>
 #include <system_error>
 
-#include "host/modules/module_file.hpp"
 #include "journal/crc32c.hpp"
 #include "journal/fields.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::application {
 namespace {
@@ -40,16 +40,8 @@ Result<void> write_history(const fs::path& directory, const History& history) {
   std::string checksum(checksum_bytes, '\0');
   journal::store(checksum.data(), journal::crc32c(content));
   std::error_code failed;
-  if (fs::create_directories(directory, failed)) SHOAL_TRYV(modules::sync_path(directory / ".."));
-  const fs::path unfinished = directory / (std::string(history_file) + ".unfinished");
-  std::ofstream out(unfinished, std::ios::binary | std::ios::trunc);
-  out << checksum << content;
-  out.close();
-  if (!out) return error(ErrorCode::failed, std::generic_category().message(errno));
-  SHOAL_TRYV(modules::sync_path(unfinished));
-  fs::rename(unfinished, directory / history_file, failed);
-  if (failed) return error(ErrorCode::failed, failed.message());
-  return modules::sync_path(directory);
+  if (fs::create_directories(directory, failed)) SHOAL_TRYV(sync_path(directory / ".."));
+  return replace_file(directory / history_file, checksum + content);
 }
 
 }  // namespace

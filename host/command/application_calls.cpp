@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <span>
 #include <system_error>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/toml_text.hpp"
 #include "host/modules/module_file.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::command {
@@ -54,9 +54,7 @@ Result<LocalModule> read_local_module(const std::filesystem::path& path) {
     return error(ErrorCode::failed, "{}has {} bytes: name the module's shared library", about, size);
   if (const Result<void> trusted = check_trusted_path(path); !trusted)
     return error(ErrorCode::refused, about + trusted.error().message);
-  std::string bytes(size, '\0');
-  if (!std::ifstream(path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(size)))
-    return error(ErrorCode::failed, "{}cannot be read: check its permissions", about);
+  SHOAL_TRY(bytes, read_file(path, modules::module_file_bytes_max));
   std::string sha256 = modules::sha256_of(std::as_bytes(std::span(bytes)));
   return LocalModule{path.filename().string(), std::move(sha256), std::move(bytes)};
 }

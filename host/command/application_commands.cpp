@@ -1,7 +1,6 @@
 // `shoal apply` and `shoal app`: deploying an application, and showing and rolling back its revisions.
 
 #include <algorithm>
-#include <fstream>
 #include <iostream>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/document_text.hpp"
 #include "host/process/exit_code.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::command {
 namespace {
@@ -96,14 +96,11 @@ Exit change_application(const Command& command, const ChangeOptions& options,
 }
 
 Result<config::Document> read_application_file(const std::filesystem::path& file) {
-  // One byte beyond the limit makes `read_document` refuse the file.
-  std::string text(config::document_bytes_max + 1, '\0');
-  std::ifstream input(file, std::ios::binary);
-  input.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!input.is_open() || input.bad())
-    return error(ErrorCode::bad_config, "{} cannot be read: name an application's file", file.string());
-  text.resize(static_cast<std::size_t>(input.gcount()));
-  return config::read_document(text, file.string(), file.has_parent_path() ? file.parent_path() : ".");
+  constexpr std::size_t bytes_max = 16 * 1024 * 1024;  // `read_document` explains its own, lower limit
+  const Result<std::string> text = read_file(file, bytes_max, FileKind::any);
+  if (!text) return error(ErrorCode::bad_config, "{}: name an application's file", text.error().message);
+  return config::read_document(text.value(), file.string(),
+                               file.has_parent_path() ? file.parent_path() : ".");
 }
 
 // Reads the modules that the document names only by path, and adds their hashes to it.

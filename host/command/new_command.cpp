@@ -14,6 +14,7 @@
 #include "host/command/scaffold/topic_project.hpp"
 #include "host/config/names.hpp"
 #include "host/process/exit_code.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::command {
 namespace {
@@ -48,13 +49,13 @@ std::string filled_in(std::string_view text, const Placeholders& placeholders) {
   return filled;
 }
 
+constexpr std::size_t template_bytes_max = 1024 * 1024;
+
 // Copies a file of a template into the directory, without the extension `.in`.
 Result<void> instantiate(const fs::path& source, const fs::path& directory,
                          const Placeholders& placeholders) {
   const fs::path target = directory / (source.extension() == ".in" ? source.stem() : source.filename());
-  std::ifstream in(source);
-  if (!in) return error(ErrorCode::failed, "cannot read {}: check its permissions", source.string());
-  const std::string text(std::istreambuf_iterator<char>(in), {});
+  SHOAL_TRY(text, read_file(source, template_bytes_max));
   if (std::ofstream(target) << filled_in(text, placeholders) << std::flush) return success();
   return error(ErrorCode::failed, "cannot write {}: check the directory's permissions and the free space",
                target.string());

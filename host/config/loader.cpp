@@ -1,7 +1,5 @@
 #include "host/config/loader.hpp"
 
-#include <fstream>
-#include <sstream>
 #include <utility>
 
 #include "host/config/consistency.hpp"
@@ -10,33 +8,21 @@
 #include "host/config/toml_text.hpp"
 #include "host/config/type_placement.hpp"
 #include "host/config/type_settings.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::config {
-namespace {
 
-Result<std::string> read_file(const std::filesystem::path& path) {
-  std::ifstream stream(path, std::ios::binary);
-  if (!stream) {
-    return error(ErrorCode::bad_config, "{}: cannot open the file: check --config and the file's permissions",
-                 path.string());
-  }
-  std::ostringstream text;
-  // Copying through the stream buffer reports errors as stream state instead of exceptions. An empty file is
-  // skipped, because copying nothing would count as a failure.
-  if (stream.peek() != std::ifstream::traits_type::eof()) text << stream.rdbuf();
-  if (stream.bad() || text.fail()) {
-    return error(ErrorCode::bad_config, "{}: cannot read the file: is it a directory?", path.string());
-  }
-  return std::move(text).str();
-}
-
-}  // namespace
+constexpr std::size_t config_file_bytes_max = 16 * 1024 * 1024;
 
 Result<Loaded> load(const LoadOptions& options) {
   if (!options.file) return load_text("", options);
-  SHOAL_TRY(text, read_file(options.working_directory / *options.file));
-  SHOAL_TRY(loaded, load_text(text, options));
+  const auto text =
+      read_file(options.working_directory / *options.file, config_file_bytes_max, FileKind::any);
+  if (!text)
+    return error(ErrorCode::bad_config, "{}: check --config and the file's permissions",
+                 text.error().message);
+  SHOAL_TRY(loaded, load_text(text.value(), options));
   if (const auto checked = check_not_world_writable(options.working_directory / *options.file); !checked)
     loaded.warnings.push_back("the configuration " + checked.error().message);
   return loaded;

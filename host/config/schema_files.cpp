@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 
-#include <fstream>
 #include <string>
 #include <utility>
 
 #include "host/config/document.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/result.hpp"
 #include "shoal/detail/utf8.hpp"
 
@@ -18,13 +18,12 @@ Result<std::string> read_schema_file(const std::filesystem::path& path) {
     return error(ErrorCode::bad_config, "{} {}", path.string(), why);
   };
   std::error_code failure;
-  const std::uintmax_t size = std::filesystem::file_size(path, failure);
-  if (!failure && size > document_bytes_max)
+  if (std::filesystem::file_size(path, failure) > document_bytes_max && !failure)
     return refuse("is larger than an application may be: register it yourself, and remove the key");
-  std::string text(failure ? 0 : size, '\0');
-  if (failure || !std::ifstream(path, std::ios::binary).read(text.data(), static_cast<std::streamsize>(size)))
-    return refuse("cannot be read: check the path and its permissions");
-  if (text.empty() || !detail::is_utf8(text)) return refuse("must contain a schema, as UTF-8 text");
+  Result<std::string> text = read_file(path, document_bytes_max);
+  if (!text) return refuse("cannot be read: check the path and its permissions");
+  if (text.value().empty() || !detail::is_utf8(text.value()))
+    return refuse("must contain a schema, as UTF-8 text");
   return text;
 }
 

@@ -1,31 +1,21 @@
 #include "host/config/secret_files.hpp"
 
-#include <fcntl.h>
 #include <fmt/core.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "host/config/secrets.hpp"
-#include "shoal/base/descriptor.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::config {
 namespace {
 
 constexpr std::string_view secret_file_suffix = "_file";
-constexpr off_t secret_bytes_max = 1024 * 1024;
+constexpr std::size_t secret_bytes_max = 1024 * 1024;
 
 Error bad_secret_file(const std::filesystem::path& path, std::string_view problem) {
   return error(ErrorCode::bad_config, "{} {}", path.string(), problem);
-}
-
-Error unreadable_secret_file(const std::filesystem::path& path) {
-  const char* const reason = std::strerror(errno);
-  return bad_secret_file(path, fmt::format("cannot be read: {}: check the path and its permissions", reason));
 }
 
 Result<Value> secret_named_by(const Value& value, const std::filesystem::path& base, SecretFiles files) {
@@ -48,16 +38,10 @@ std::string_view secret_of_file_key(std::string_view key) {
 }
 
 Result<std::string> read_secret_file(const std::filesystem::path& path) {
-  // Without O_NONBLOCK, opening a named pipe would block until it has a writer.
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  struct stat status {};
-  if (file.number() < 0 || ::fstat(file.number(), &status) != 0) return unreadable_secret_file(path);
-  if (!S_ISREG(status.st_mode)) return bad_secret_file(path, "is not a regular file");
-  if (status.st_size > secret_bytes_max) return bad_secret_file(path, "is larger than 1 MiB");
-  std::string text(static_cast<std::size_t>(status.st_size), '\0');
-  const ssize_t size = ::read(file.number(), text.data(), text.size());
-  if (size < 0) return unreadable_secret_file(path);
-  text.resize(static_cast<std::size_t>(size));
+  Result<std::string> read = read_file(path, secret_bytes_max);
+  if (!read)
+    return error(ErrorCode::bad_config, "{}: check the path and its permissions", read.error().message);
+  std::string text = std::move(read).value();
   text.erase(text.find_last_not_of("\r\n") + 1);
   if (text.empty()) return bad_secret_file(path, "is empty: write the secret into it");
   if (!detail::is_utf8(text) || text.find('\0') != std::string::npos)

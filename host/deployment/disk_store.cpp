@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/modules/module_file.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::deployment {
 
@@ -58,17 +59,9 @@ void mark_earlier_crashes(const fs::path& path, const Deployment& deployment, st
 Result<void> write_deployment(const DiskStore::Paths& paths, const Deployment& deployment) {
   for (const File& file : deployment.files()) SHOAL_TRYV(modules::sync_copy(paths.copies, file.sha256));
   std::error_code failed;
-  if (fs::create_directories(paths.deployments, failed))
-    SHOAL_TRYV(modules::sync_path(paths.deployments / ".."));
-  const fs::path unfinished = paths.deployments / (deployment.module + ".unfinished");
-  std::ofstream out(unfinished, std::ios::binary | std::ios::trunc);
-  out << to_entry(deployment).bytes;
-  out.close();
-  if (!out) return error(ErrorCode::failed, std::generic_category().message(errno));
-  SHOAL_TRYV(modules::sync_path(unfinished));
-  fs::rename(unfinished, paths.deployments / (deployment.module + deployment_extension), failed);
-  if (failed) return error(ErrorCode::failed, failed.message());
-  return modules::sync_path(paths.deployments);
+  if (fs::create_directories(paths.deployments, failed)) SHOAL_TRYV(sync_path(paths.deployments / ".."));
+  return replace_file(paths.deployments / (deployment.module + deployment_extension),
+                      to_entry(deployment).bytes);
 }
 
 }  // namespace

@@ -3,13 +3,13 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <fstream>
 #include <functional>
 #include <string>
 #include <string_view>
+
+#include "shoal/base/files.hpp"
 
 namespace shoal::management {
 namespace {
@@ -17,16 +17,10 @@ namespace {
 constexpr std::size_t pem_bytes_max = 1024 * 1024;
 
 Result<std::string> read_pem(std::string_view key, const std::filesystem::path& path) {
-  std::error_code failure;
-  const std::size_t size = std::filesystem::file_size(path, failure);  // fails unless it is a regular file
-  if (!failure && size > pem_bytes_max) failure = std::make_error_code(std::errc::file_too_large);
-  if (!failure) {
-    std::string text(size, '\0');
-    if (std::ifstream(path).read(text.data(), static_cast<std::streamsize>(size))) return text;
-    failure.assign(errno, std::generic_category());
-  }
-  return error(ErrorCode::bad_config, "{} {} cannot be read: {}; name a PEM file that this user may read",
-               key, path.string(), failure.message());
+  Result<std::string> text = read_file(path, pem_bytes_max);
+  if (text) return text;
+  return error(ErrorCode::bad_config, "{} {}; name a PEM file that this user may read", key,
+               text.error().message);
 }
 
 // Returns OpenSSL's first error, and clears the thread's error queue.

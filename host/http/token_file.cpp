@@ -14,6 +14,7 @@
 
 #include "cluster/transport/key_file.hpp"
 #include "shoal/base/descriptor.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/names.hpp"
@@ -89,18 +90,15 @@ Result<void> edit_tokens(const std::filesystem::path& given, const TokenEdit& ed
                  given.string());
   struct stat before {};
   const bool exists = ::stat(path.c_str(), &before) == 0;
-  transport::FileText file{"", token_file_mode};
-  if (exists) {
-    SHOAL_TRY(read, transport::read_file(path));
-    file = std::move(read);
-  }
-  SHOAL_TRY(entries, parse_tokens(file.text, path));
-  SHOAL_TRY(text, edit(file.text, entries));
+  const mode_t mode = exists ? before.st_mode & ACCESSPERMS : token_file_mode;
+  SHOAL_TRY(former, exists ? transport::read_key_file(path) : std::string());
+  SHOAL_TRY(entries, parse_tokens(former, path));
+  SHOAL_TRY(text, edit(former, entries));
   if (text.size() > transport::key_file_bytes_max)
     return error(ErrorCode::refused, "{} would exceed 1 MiB: remove unused tokens first", path.string());
-  SHOAL_TRYV(transport::replace_file(path, text, file.mode & ACCESSPERMS));
+  SHOAL_TRYV(replace_file(path, text, mode));
   // A host that could no longer read the file would keep accepting a removed token.
-  const bool needs_owner = exists && (file.mode & S_IROTH) == 0;
+  const bool needs_owner = exists && (mode & S_IROTH) == 0;
   if (exists && ::chown(path.c_str(), before.st_uid, before.st_gid) != 0 && needs_owner) {
     return error(ErrorCode::failed, "{0} was changed, but lost its owner: run 'chown {1}:{2} {0}'",
                  path.string(), before.st_uid, before.st_gid);
@@ -125,7 +123,7 @@ Result<std::vector<TokenEntry>> parse_tokens(std::string_view text, const std::f
 }
 
 Result<std::vector<TokenEntry>> read_tokens(const std::filesystem::path& path) {
-  const Result<transport::FileText> file = transport::read_file(path);
+  const Result<std::string> file = transport::read_key_file(path);
   if (!file && file.error().code == ErrorCode::not_found) {
     return error(ErrorCode::bad_config,
                  "the token file {0} does not exist: create it with 'shoal token add NAME --file {0} --allow "
@@ -137,7 +135,7 @@ Result<std::vector<TokenEntry>> read_tokens(const std::filesystem::path& path) {
     return error(ErrorCode::bad_config, "the token file {} is refused: {}", path.string(),
                  trusted.error().message);
   }
-  return parse_tokens(file.value().text, path);
+  return parse_tokens(file.value(), path);
 }
 
 Result<std::string> add_token(const std::filesystem::path& path, const Caller& caller) {

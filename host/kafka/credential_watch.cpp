@@ -5,7 +5,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
 #include "host/api/issue_text.hpp"
@@ -14,6 +13,7 @@
 #include "host/kafka/handle_config.hpp"
 #include "journal/kafka/kafka_credentials.hpp"
 #include "journal/kafka/kafka_requests.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::kafka {
 
@@ -30,19 +30,15 @@ constexpr std::chrono::seconds token_interval_max{300};
 constexpr std::chrono::seconds opaque_token_interval{60};
 constexpr int trial_attempts_max = 5;
 constexpr std::chrono::seconds trial_attempt_timeout{2};
-constexpr std::uintmax_t watched_bytes_max = 16 * 1024 * 1024;  // the rest of a file is not watched
+constexpr std::size_t watched_bytes_max = 16 * 1024 * 1024;  // a larger file is not watched
 // A certificate is about to expire in the last fifth of its lifetime. Issuers usually renew it earlier.
 constexpr int expiry_notice_share = 5;
 constexpr std::chrono::seconds expiry_notice_max = std::chrono::days{14};
 
 // Returns an empty string for anything but a readable regular file.
 std::string watched_content(const std::string& path) {
-  std::error_code failure;
-  const std::uintmax_t size = std::filesystem::file_size(path, failure);
-  if (failure) return {};
-  std::string content(std::min(size, watched_bytes_max), '\0');
-  std::ifstream(path).read(content.data(), static_cast<std::streamsize>(content.size()));
-  return content;
+  Result<std::string> content = read_file(path, watched_bytes_max);
+  return content ? std::move(content).value() : "";
 }
 
 // Contents are compared, because a modification time misses a swapped symbolic link or a restored file.

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "shoal/base/descriptor.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::modules {
@@ -174,14 +175,6 @@ Result<fs::path> copy_module_file(const ModuleFile& file, const fs::path& copies
   fs::path copy = copy_path(copies_dir, file.sha256);
   SHOAL_TRYV(write_private_file(file.source, copy, file.bytes));
   return copy;
-}
-
-Result<void> sync_path(const fs::path& path) {
-  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  if (file.number() >= 0 && ::fsync(file.number()) == 0) return success();
-  const int number = errno;
-  return error(number == ENOENT ? ErrorCode::not_found : ErrorCode::failed, "{} cannot be synced: {}",
-               path.string(), reason_of(number));
 }
 
 Result<void> sync_copy(const fs::path& copies_dir, const std::string& sha256) {

@@ -57,8 +57,6 @@ Result<void> write_private_file(const std::filesystem::path& source, const std::
 Result<std::filesystem::path> copy_module_file(const ModuleFile& file,
                                                const std::filesystem::path& copies_dir);
 
-// Calls fsync on a file or a directory.
-Result<void> sync_path(const std::filesystem::path& path);
 // Syncs the copy with ordinal 1 to disk, if that copy exists.
 Result<void> sync_copy(const std::filesystem::path& copies_dir, const std::string& sha256);
 

@@ -3,20 +3,21 @@
 #include <spdlog/spdlog.h>
 
 #include "cluster/transport/key_file.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::node {
 
 // The first line is the cluster's name. Each further line has a member's address and name.
 Result<std::optional<NamesByAddress>> FormerMembers::read(const std::string& cluster_name) const {
   std::optional<NamesByAddress> members;
-  const auto file = transport::read_file(path_);
+  const auto file = transport::read_key_file(path_);
   if (!file && file.error().code == ErrorCode::not_found) return members;
   if (!file)
     return error(ErrorCode::failed, "cannot read the former members: {}: repair or delete it",
                  file.error().message);
-  if (!file.value().text.starts_with(cluster_name + "\n")) return members;
+  if (!file.value().starts_with(cluster_name + "\n")) return members;
   members.emplace();
-  for (const transport::FileLine& line : transport::lines_of(file.value().text)) {
+  for (const transport::FileLine& line : transport::lines_of(file.value())) {
     if (line.number > 1) members->emplace(line.words.front(), line.words.back());
   }
   return members;
@@ -29,8 +30,7 @@ void FormerMembers::follow(const management::ClusterView& view) {
     if (member.address != view.self.address) text += fmt::format("{} {}\n", member.address, member.name);
   }
   if (text == written_) return;
-  constexpr mode_t mode = 0644;
-  const Result<void> replaced = transport::replace_file(path_, text, mode);
+  const Result<void> replaced = replace_file(path_, text, public_file_mode);
   if (replaced) {
     written_ = std::move(text);
   } else if (!has_failed_) {

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <string>
@@ -17,7 +16,7 @@
 #include "host/process/problems.hpp"
 #include "host/process/random_number.hpp"
 #include "journal/file/posix_storage.hpp"
-#include "shoal/base/descriptor.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::process {
@@ -27,6 +26,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* lock_name = "lock";
+constexpr const char* deployments_name = "deployments";
+constexpr const char* revisions_name = "revisions";
 
 fs::path or_default(const fs::path& configured, const config::Config& config, const char* name) {
   return configured.empty() ? config.node.data_dir / name : configured;
@@ -75,6 +76,15 @@ Result<void> check_directory(const std::string& key, const fs::path& directory) 
   return success();
 }
 
+// Deletes the temporary files of a host that was killed in `replace_file`.
+void remove_unfinished_files(const fs::path& directory) {
+  std::error_code ignored;
+  for (fs::directory_iterator at(directory, ignored), end; at != end; at.increment(ignored)) {
+    if (at->path().filename().native().find(unfinished_file_mark) != std::string::npos)
+      fs::remove(at->path(), ignored);
+  }
+}
+
 }  // namespace
 
 fs::path seek_file(const config::Config& config, const std::string& source) {
@@ -83,23 +93,11 @@ fs::path seek_file(const config::Config& config, const std::string& source) {
 
 fs::path module_cache_directory(const config::Config& config) { return config.node.data_dir / "cache"; }
 
-Result<void> replace_file(const fs::path& file, std::string_view content) {
-  const auto sync = [](const fs::path& path) {
-    const Descriptor opened(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    return opened.number() >= 0 && ::fsync(opened.number()) == 0;
-  };
-  const fs::path beside = file.string() + ".new";
-  std::ofstream out(beside, std::ios::binary);
-  out << content;
-  out.close();
-  if (out && sync(beside) && std::rename(beside.c_str(), file.c_str()) == 0 && sync(file.parent_path()))
-    return success();
-  return error(ErrorCode::failed, "cannot write {}: check its disk", file.string());
-}
-
 fs::path module_copies_directory(const config::Config& config) { return config.node.data_dir / "modules"; }
 
-fs::path deployments_directory(const config::Config& config) { return config.node.data_dir / "deployments"; }
+fs::path deployments_directory(const config::Config& config) {
+  return config.node.data_dir / deployments_name;
+}
 
 fs::path crashed_modules_file(const config::Config& config) {
   return config.node.data_dir / "crashed-modules";
@@ -109,7 +107,9 @@ fs::path crashes_file(const config::Config& config) { return config.node.data_di
 
 fs::path paused_sources_file(const config::Config& config) { return config.node.data_dir / "paused-sources"; }
 
-fs::path revisions_directory(const config::HostConfig& config) { return config.node.data_dir / "revisions"; }
+fs::path revisions_directory(const config::HostConfig& config) {
+  return config.node.data_dir / revisions_name;
+}
 
 fs::path journal_directory(const config::Config& config) {
   return or_default(config.journal.directory, config, "journal");
@@ -194,6 +194,7 @@ Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
                  "node.data_dir {} is in use by another host: stop it or choose another directory",
                  path.string());
   }
+  for (const char* name : {".", deployments_name, revisions_name}) remove_unfinished_files(path / name);
   return DataDirectory(fd);
 }
 

@@ -4,7 +4,6 @@
 
 #include <filesystem>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "host/config/config.hpp"
@@ -32,9 +31,6 @@ std::filesystem::path seek_file(const config::Config& config, const std::string&
 // Has a folder for each module, for what that module can fetch or compute again.
 std::filesystem::path module_cache_directory(const config::Config& config);
 
-// Replaces the file's content atomically and durably. It blocks.
-Result<void> replace_file(const std::filesystem::path& file, std::string_view content);
-
 // Returns the data directory's random id, and creates it if it is missing. If it cannot be stored, the next
 // process gets another one. Requires: the directory is locked.
 std::string data_directory_id(const config::Config& config);
@@ -53,7 +49,8 @@ std::vector<std::string> permission_warnings(const config::Config& config);
 
 class DataDirectory {
  public:
-  // Creates the directory if it is missing. Fails with already_exists if another process holds the lock.
+  // Creates the directory if it is missing, and deletes the temporary files that a killed host has left.
+  // Fails with already_exists if another process holds the lock.
   static Result<DataDirectory> lock(const std::filesystem::path& path);
   // True if a process holds the lock. This queries the kernel instead of trying to take the lock, which could
   // disturb a starting host.

@@ -6,6 +6,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/process/data_directory.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::sources {
 namespace {
@@ -35,7 +36,7 @@ Result<void> save_seeks(const config::Config& config, const config::Source& sour
   std::string text;
   for (const auto& [partition, offset] : targets)
     text += fmt::format("{} {} {}\n", partition.first, partition.second.value, offset.value);
-  return process::replace_file(process::seek_file(config, source.name), text);
+  return replace_file(process::seek_file(config, source.name), text);
 }
 
 void forget_seeks(const config::Config& config, const std::string& source) {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "host/process/clock.hpp"
-#include "host/process/data_directory.hpp"
 #include "journal/application_type.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::control {
 namespace {
@@ -117,7 +117,7 @@ void JournalMemory::save() {
   lock.unlock();
   if (!logs_.stamp(process::unix_ms()) && !is_unsaved_) return;
   const Result<void> saved =
-      process::replace_file(data_directory_ / memory_file, cluster_ + "\n" + place + "\n" + logs_.encode());
+      replace_file(data_directory_ / memory_file, cluster_ + "\n" + place + "\n" + logs_.encode());
   if (!saved && !is_unsaved_)
     spdlog::warn("the next start may not notice if the journal has lost records: {}", saved.error().message);
   is_unsaved_ = !saved;

@@ -5,7 +5,6 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iostream>
 #include <limits>
 #include <map>
@@ -22,8 +21,10 @@
 #include "host/command/output/module_text.hpp"
 #include "host/command/output/terminal.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/config/document.hpp"
 #include "host/kafka/feed/feed_progress.hpp"
 #include "host/kafka/feed/feed_topic.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::command::demo {
 namespace {
@@ -114,8 +115,10 @@ Result<void> DemoCluster::start_kafka() {
                                                "flights:8", "alerts:8", "flights.dead-letters:8"}));
   runs_kafka_ = true;
   SHOAL_TRYV(await(kafka_process, [&]() -> Result<void> {
-    if (std::ifstream(file) >> bootstrap_servers_) return success();
-    return error(ErrorCode::unavailable, "it has not written its address");
+    const Result<std::string> line = read_file(file, config::document_bytes_max);
+    if (!line) return error(ErrorCode::unavailable, "it has not written its address");
+    bootstrap_servers_ = line.value().substr(0, line.value().find('\n'));
+    return success();
   }));
   say("embedded Kafka at " + bootstrap_servers_);
   return success();
@@ -231,10 +234,11 @@ Result<void> DemoCluster::add_pipeline() {
   say("shoal apply, with a second pipeline that reads the alerts");
   SHOAL_TRY(module, read_local_module(installation_.modules / "airport.so"));
   SHOAL_TRY(running, client.call(endpoints::show_application, {}));
+  SHOAL_TRY(pipeline, read_file(pipeline_file(), config::document_bytes_max));
   std::ostringstream document;
   document << running.value.document
            << fmt::format("\n[[modules]]\npath = \"{}\"\nsha256 = \"{}\"\n", module.name, module.sha256)
-           << std::ifstream(pipeline_file()).rdbuf();
+           << pipeline;
   management::ApplyApplication request;
   request.document = document.str();
   request.author = "demo";

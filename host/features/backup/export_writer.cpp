@@ -15,13 +15,14 @@
 #include "journal/fragments.hpp"
 #include "journal/lane_log.hpp"
 #include "shoal/base/descriptor.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::backup {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* manifest_draft = "manifest.part";
+constexpr const char* reservation_file = "manifest.part";  // keeps a second export out of the directory
 constexpr const char* unscrubbed_file = "unscrubbed.part";
 constexpr std::size_t log_buffer_bytes = 256 * 1024;
 constexpr std::size_t buffered_bytes_max = 32 * 1024 * 1024;
@@ -38,12 +39,6 @@ Result<void> append_to_file(const fs::path& path, std::string_view bytes, int fl
   if (::close(::dup(file.number())) != 0) return file_error(path, "cannot be written");
   // The disk then works while the journal is being read. Errors are left to the final sync.
   static_cast<void>(::sync_file_range(file.number(), 0, 0, SYNC_FILE_RANGE_WRITE));
-  return success();
-}
-
-Result<void> sync_path(const fs::path& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0 || ::fsync(file.number()) != 0) return file_error(path, "cannot be synced");
   return success();
 }
 
@@ -91,7 +86,7 @@ Result<std::unique_ptr<ExportWriter>> ExportWriter::create(const fs::path& direc
     return error(ErrorCode::failed, "{}: cannot be listed: {}", directory.string(), failure.message());
   // The root of a mounted volume may belong to another user, and then keeps its mode.
   fs::permissions(directory, fs::perms::owner_all, failure);
-  SHOAL_TRYV(append_to_file(directory / manifest_draft, "", O_CREAT | O_EXCL));
+  SHOAL_TRYV(append_to_file(directory / reservation_file, "", O_CREAT | O_EXCL));
   return std::unique_ptr<ExportWriter>(new ExportWriter(directory));
 }
 
@@ -100,7 +95,7 @@ ExportWriter::ExportWriter(fs::path directory) : directory_(std::move(directory)
 ExportWriter::~ExportWriter() {
   if (is_complete_) return;
   std::error_code ignored;
-  for (const char* name : {manifest_file, manifest_draft, unscrubbed_file})
+  for (const char* name : {manifest_file, reservation_file, unscrubbed_file})
     fs::remove(directory_ / name, ignored);
   for (const auto& [shard, log] : logs_) fs::remove(directory_ / file_of(log->file), ignored);
 }
@@ -209,13 +204,9 @@ Result<void> ExportWriter::finish(Manifest& manifest) {
   const std::string bytes = encode(manifest);
   if (const Result<Manifest> readable = decode_manifest(bytes); !readable)
     return error(ErrorCode::failed, "the manifest could not be imported: {}", readable.error().message);
-  const fs::path draft = directory_ / manifest_draft;
-  SHOAL_TRYV(append_to_file(draft, bytes, 0));
-  SHOAL_TRYV(sync_path(draft));
   SHOAL_TRYV(sync_path(directory_));
-  if (std::rename(draft.c_str(), (directory_ / manifest_file).c_str()) != 0)
-    return file_error(draft, "cannot be renamed");
-  SHOAL_TRYV(sync_path(directory_));
+  SHOAL_TRYV(replace_file(directory_ / manifest_file, bytes));
+  ::unlink((directory_ / reservation_file).c_str());
   is_complete_ = true;
   return success();
 }

@@ -12,6 +12,7 @@
 #include "host/http/member_wire.hpp"
 #include "host/process/clock.hpp"
 #include "host/services/host_parts.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::control {
 
@@ -23,12 +24,8 @@ constexpr std::chrono::milliseconds crashes_call_timeout{2'000};
 constexpr std::chrono::milliseconds crashes_retry{200};
 constexpr std::int64_t crash_warning_ms = 3'600'000;
 
-bool write_crashes(const std::filesystem::path& file, std::ios::openmode mode, const std::string& bytes) {
-  std::ofstream out(file, std::ios::binary | mode);
-  out << bytes;
-  out.close();
-  if (!out) spdlog::warn("cannot write {}, so a restart may repeat a crash: check its disk", file.string());
-  return out.good();
+void warn_of_unsaved_crashes(const std::filesystem::path& file) {
+  spdlog::warn("cannot write {}, so a restart may repeat a crash: check its disk", file.string());
 }
 
 std::string_view manner_of(const engine::Crash& crash) {
@@ -114,10 +111,8 @@ CrashMonitor::CrashMonitor(Options options)
   }
   // This also drops a truncated last entry, which would hide the entries that are appended after it.
   const std::string compacted = saved_.encode();
-  const std::filesystem::path beside = options_.file.string() + ".new";
-  std::error_code ignored;
-  if (compacted != bytes.str() && write_crashes(beside, std::ios::trunc, compacted))
-    std::filesystem::rename(beside, options_.file, ignored);
+  if (compacted != bytes.str() && !replace_file(options_.file, compacted))
+    warn_of_unsaved_crashes(options_.file);
 }
 
 void CrashMonitor::attach(OtherMembers& others) {
@@ -154,7 +149,8 @@ void CrashMonitor::save(const engine::CrashList& crashes) {
   for (const engine::Crash& crash : crashes.all()) {
     if (saved_.merge(crash)) changes += engine::encode_crash(crash);
   }
-  if (!changes.empty()) write_crashes(options_.file, std::ios::app, changes);
+  if (!changes.empty() && !(std::ofstream(options_.file, std::ios::app) << changes << std::flush))
+    warn_of_unsaved_crashes(options_.file);
 }
 
 // A crash is logged once its verdict and the name of its type are known.

@@ -12,6 +12,7 @@
 #include "host/process/data_directory.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/saved_seeks.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::control {
 
@@ -78,7 +79,7 @@ void SourceOperations::change_paused(std::function<void(std::set<std::string>&)>
     change(paused);
     std::string text;
     for (const std::string& name : paused) text += name + '\n';
-    if (const auto written = process::replace_file(process::paused_sources_file(*parts_.config->get()), text);
+    if (const auto written = replace_file(process::paused_sources_file(*parts_.config->get()), text);
         !written)
       return done(written.error());
     parts_.lanes->set_paused_sources(paused);

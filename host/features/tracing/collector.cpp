@@ -4,15 +4,17 @@
 
 #include <algorithm>
 #include <cctype>
-#include <fstream>
 #include <sstream>
 
 #include "host/config/collector_url.hpp"
 #include "host/config/secret_files.hpp"
 #include "host/features/tracing/otlp.hpp"
+#include "shoal/base/files.hpp"
 
 namespace shoal::tracing {
 namespace {
+
+constexpr std::size_t ca_file_bytes_max = 16 * 1024 * 1024;
 
 Result<management::HttpHeaders> read_headers(const std::filesystem::path& file) {
   management::HttpHeaders headers;
@@ -44,7 +46,7 @@ Result<management::HttpHeaders> read_headers(const std::filesystem::path& file) 
 
 Result<void> Collector::check_files() const {
   SHOAL_TRYV(read_headers(settings_.headers_file));
-  if (settings_.ca_file.empty() || std::ifstream(settings_.ca_file)) return success();
+  if (settings_.ca_file.empty() || read_file(settings_.ca_file, ca_file_bytes_max)) return success();
   return error(ErrorCode::bad_config, "tracing.ca_file: {} must be a readable PEM file",
                settings_.ca_file.string());
 }

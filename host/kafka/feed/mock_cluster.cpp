@@ -5,12 +5,12 @@
 #include <librdkafka/rdkafka_mock.h>
 
 #include <cstdio>
-#include <fstream>
 #include <memory>
 #include <system_error>
 
 #include "host/kafka/handles.hpp"
 #include "host/process/stop_signals.hpp"
+#include "shoal/base/files.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::kafka {
@@ -60,23 +60,10 @@ Result<void> create_topics(rd_kafka_mock_cluster_t* cluster, const MockClusterOp
   return success();
 }
 
-// The file is written under a temporary name and then renamed, so that readers never see a partial file.
 Result<void> write_bootstrap_file(const std::filesystem::path& file, const std::string& bootstrap_servers) {
-  auto beside = file;
-  beside += ".new";
-  std::ofstream out{beside, std::ios::trunc};
-  out << bootstrap_servers << '\n';
-  out.close();
-  std::error_code status;
-  if (out) {
-    std::filesystem::rename(beside, file, status);
-  }
-  if (!out || status) {
-    std::error_code ignored;
-    std::filesystem::remove(beside, ignored);
-    return error(ErrorCode::failed, "cannot write the bootstrap file {}{}", file.string(),
-                 status ? ": " + status.message() : ": check that its directory exists and is writable");
-  }
+  const Result<void> written = replace_file(file, bootstrap_servers + '\n', public_file_mode);
+  if (!written)
+    return error(ErrorCode::failed, "the bootstrap file {}: check its directory", written.error().message);
   return success();
 }
 

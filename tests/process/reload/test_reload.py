@@ -104,7 +104,7 @@ class Reload(unittest.TestCase):
         self.host.wait(
             lambda: self.host.status()["config"]["last_reload"] != before, "the reload is refused"
         )
-        self.assertIn("cannot open the file", self.host.status()["config"]["last_reload"]["reason"])
+        self.assertIn("cannot be read", self.host.status()["config"]["last_reload"]["reason"])
         self.assertTrue(self.host.status()["ready"])
 
     def modules(self):

@@ -76,7 +76,7 @@ TEST(AllowListTest, ChangesKeepTheRemainderOfTheFile) {
   std::ofstream(path, std::ios::app) << "# by hand\n" << hex_of('b') << " b h:2";
   ASSERT_TRUE(allow(path, {key_of('c'), "c", "h:3"}));
   ASSERT_TRUE(allow(path, {key_of('a'), "a", "h:1"}));
-  EXPECT_EQ(read_file(path).value().text,
+  EXPECT_EQ(read_key_file(path).value(),
             "# by hand\n" + hex_of('b') + " b h:2\n" + hex_of('c') + " c h:3\n" + hex_of('a') + " a h:1\n");
 
   for (const AllowedNode& wrong :
@@ -88,8 +88,7 @@ TEST(AllowListTest, ChangesKeepTheRemainderOfTheFile) {
   }
   ASSERT_TRUE(revoke(path, key_of('b')));
   EXPECT_EQ(revoke(path, key_of('b')).error().code, ErrorCode::not_found);
-  EXPECT_EQ(read_file(path).value().text,
-            "# by hand\n" + hex_of('c') + " c h:3\n" + hex_of('a') + " a h:1\n");
+  EXPECT_EQ(read_key_file(path).value(), "# by hand\n" + hex_of('c') + " c h:3\n" + hex_of('a') + " a h:1\n");
   EXPECT_EQ(AllowList::read(path).value().nodes().size(), 2);
 
   std::ofstream(path, std::ios::app) << "nonsense\n";

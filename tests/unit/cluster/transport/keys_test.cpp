@@ -100,7 +100,7 @@ TEST_F(KeysTest, ASecretThatOthersMayReadIsRefused) {
 
 TEST_F(KeysTest, AMalformedFileIsNamedWithItsLine) {
   ASSERT_TRUE(write_key_pair(path_, generate_key_pair()));
-  const std::string text = read_file(path_).value().text;
+  const std::string text = read_key_file(path_).value();
   const std::string other = to_hex(generate_key_pair().public_key);
   write(text + "public " + other + "\n");
   EXPECT_NE(refusal().find("node.key:4: "), std::string::npos) << "twice";

@@ -23,8 +23,11 @@ class DiskRevisionsTest : public testing::Test {
 TEST_F(DiskRevisionsTest, AFailedSaveLeavesTheLastOne) {
   EXPECT_TRUE(revisions_.history().empty());
   ASSERT_TRUE(revisions_.save(history_));
-  std::filesystem::create_directory(directory_ / "history.unfinished");
+  std::filesystem::rename(directory_, root_.path() / "away");
+  std::ofstream(directory_) << "no directory";
   EXPECT_FALSE(revisions_.save({revision_by_path(3)}));
+  std::filesystem::remove(directory_);
+  std::filesystem::rename(root_.path() / "away", directory_);
   EXPECT_EQ(revisions_.history(), history_);
   EXPECT_EQ(DiskRevisions::open(directory_).value().history(), history_);
 }

@@ -229,7 +229,7 @@ TEST_F(ConfigCommands, ABrokerHasNoProtocolBeforeItsName) {
 TEST_F(ConfigCommands, AFileThatIsNotThereEndsWith78) {
   const Outcome outcome = run_shoal({"run", "--config", "/no/such/file.toml"});
   EXPECT_EQ(outcome.exit_code, 78);
-  EXPECT_THAT(outcome.err, HasSubstr("/no/such/file.toml: cannot open the file"));
+  EXPECT_THAT(outcome.err, HasSubstr("/no/such/file.toml cannot be read"));
 }
 
 TEST_F(ConfigCommands, ExplainSaysWhatAKeyMeansAndReadsNoFile) {

@@ -401,9 +401,9 @@ TEST_F(LoaderTest, AnIndexBehindTheEndIsRefused) {
 
 TEST_F(LoaderTest, AFileThatCannotBeReadIsNamed) {
   options_.file = "etc/none.toml";
-  EXPECT_THAT(load_bad(), HasSubstr("etc/none.toml: cannot open the file"));
+  EXPECT_THAT(load_bad(), HasSubstr("etc/none.toml cannot be read: No such file"));
   options_.file = "etc";
-  EXPECT_THAT(load_bad(), HasSubstr("etc: cannot read the file"));
+  EXPECT_THAT(load_bad(), HasSubstr("etc cannot be read: Is a directory"));
 }
 
 TEST_F(LoaderTest, SourcesMustFitTogether) {

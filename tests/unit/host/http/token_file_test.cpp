@@ -14,7 +14,7 @@ namespace {
 
 class TokenFileTest : public testing::Test {
  protected:
-  std::string text() const { return transport::read_file(tokens_.path).value().text; }
+  std::string text() const { return transport::read_key_file(tokens_.path).value(); }
   void append(const std::string& line) const { std::ofstream(tokens_.path, std::ios::app) << line; }
 
   TemporaryTokens tokens_;
@@ -71,7 +71,7 @@ TEST_F(TokenFileTest, RotatesATokenAndKeepsOtherLinesTheModeAndALink) {
   ASSERT_TRUE(file->refresh());
   EXPECT_EQ(file->authenticate(other), nullptr);
   EXPECT_EQ(text(), "# a comment without a newline\n");
-  EXPECT_EQ(transport::read_file(tokens_.path).value().mode & 0777, 0640U);
+  EXPECT_EQ(std::filesystem::status(tokens_.path).permissions(), std::filesystem::perms{0640});
 }
 
 TEST_F(TokenFileTest, KeepsThePreviousTokensIfTheFileIsBrokenMissingOrWorldWritable) {
