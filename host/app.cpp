@@ -28,6 +28,7 @@
 #include "host/features/lane_parts.hpp"
 #include "host/features/memory/memory_shedder.hpp"
 #include "host/features/rehearsal/rehearsals.hpp"
+#include "host/features/repair/repair.hpp"
 #include "host/features/replicas/lane/replica_run.hpp"
 #include "host/features/replicas/replica_monitor.hpp"
 #include "host/features/tracing/exporter.hpp"
@@ -240,7 +241,8 @@ Result<void> Host::start() {
   if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
   SHOAL_TRYV(follow_outputs(config_));
-  if (logs_) logs_->start(config_);
+  SHOAL_TRYV(control::restore_paused_sources(config_, *lanes_));
+  if (logs_) SHOAL_TRYV(logs_->start(config_));
   make_watchdog();
   make_shedder();
   if (outputs_->producer() != nullptr) SHOAL_TRYV(make_sources());
@@ -272,7 +274,8 @@ control::ReplicaMonitor::Options Host::replica_options() {
 Result<void> Host::make_lanes() {
   dead_letters_.emplace(config_.node.lanes);
   if (needs_journal(config_)) {
-    memory_exchange_.emplace(memory_.emplace(config_.node.data_dir, config_.cluster.name).logs());
+    SHOAL_TRYV(memory_.emplace(config_.node.data_dir, config_.cluster.name).load());
+    memory_exchange_.emplace(memory_->logs());
     SHOAL_TRY(logs, journal_->open_shard_logs(host_number_, budget_, *memory_));
     logs_ = std::move(logs);
   }

@@ -16,6 +16,7 @@
 #include "journal/file/note_files.hpp"
 #include "journal/fragments.hpp"
 #include "journal/hex.hpp"
+#include "journal/writer.hpp"
 
 namespace shoal::command {
 namespace {
@@ -165,12 +166,13 @@ Result<void> read_memory(const JournalOptions& request, const OpenJournal& opene
     if (!known || !std::filesystem::equivalent(known.value().place, request.directory, failure))
       return success();
   }
-  SHOAL_TRY(known, control::read_journal_memory(data_directory, memory));
-  if (known.place.empty())
+  const auto known = control::read_journal_memory(data_directory, memory);
+  if (!known) return error(ErrorCode::refused, known.error().message);
+  if (known.value().place.empty())
     return error(ErrorCode::not_found, "{} remembers no journal: name a host's node.data_dir",
                  data_directory.string());
   SHOAL_TRY(notes, journal::read_notes(*opened.storage));
-  control::apply_notes(notes, known.cluster, memory);
+  control::apply_notes(notes, known.value().cluster, memory);
   return success();
 }
 

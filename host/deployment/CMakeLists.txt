@@ -16,3 +16,4 @@ shoal_library(shoal_deployment_core
   LINKS shoal_codec)
 
 shoal_library(shoal_deployment SOURCES disk_store.cpp LINKS shoal_deployment_core shoal_module_input)
+target_link_libraries(shoal_deployment PRIVATE spdlog::spdlog)

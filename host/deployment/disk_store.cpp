@@ -1,13 +1,14 @@
 #include "host/deployment/disk_store.hpp"
 
-#include <cerrno>
+#include <spdlog/spdlog.h>
+
 #include <chrono>
-#include <fstream>
 #include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "host/modules/module_file.hpp"
+#include "host/process/state_file.hpp"
 #include "shoal/base/files.hpp"
 
 namespace shoal::deployment {
@@ -19,29 +20,27 @@ namespace fs = std::filesystem;
 constexpr const char* deployment_extension = ".deployment";
 constexpr std::size_t crashes_max = 64;  // only the most recent crashes are kept
 
-Result<Deployment> read_deployment(const fs::path& path) {
-  std::ifstream in(path, std::ios::binary);
-  if (!in) return error(ErrorCode::failed, std::generic_category().message(errno));
-  std::string bytes(entry_bytes_max + 1, '\0');
-  in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  bytes.resize(static_cast<std::size_t>(in.gcount()));
-  SHOAL_TRY(deployment, decode_deployment(bytes));
-  if (deployment.module == path.stem()) return deployment;
-  return error(ErrorCode::failed, "the stored deployment belongs to module {}", deployment.module);
-}
-
-// Skips a line that was truncated when the process died.
+// Skips invalid lines, such as one that was truncated when a process died.
 std::vector<Crash> read_crashes(const fs::path& path) {
   std::vector<Crash> crashes;
-  std::ifstream in(path);
-  for (std::string line; std::getline(in, line);) {
-    std::int64_t unix_ms = 0;
-    std::string label;
-    std::istringstream(line) >> unix_ms >> label;
-    Crash crash = crash_in(label, unix_ms);
-    if (is_sha256(crash.sha256)) crashes.push_back(std::move(crash));
-    if (crashes.size() > crashes_max) crashes.erase(crashes.begin());
-  }
+  const auto decode = [&crashes](std::string_view text) -> Result<void> {
+    bool is_intact = true;
+    std::istringstream lines{std::string(text)};
+    for (std::string line; std::getline(lines, line);) {
+      std::int64_t unix_ms = 0;
+      std::string label;
+      std::istringstream(line) >> unix_ms >> label;
+      Crash crash = crash_in(label, unix_ms);
+      is_intact = is_intact && is_sha256(crash.sha256);
+      if (is_sha256(crash.sha256)) crashes.push_back(std::move(crash));
+      if (crashes.size() > crashes_max) crashes.erase(crashes.begin());
+    }
+    if (is_intact) return success();
+    return error(ErrorCode::failed, "a line is invalid");
+  };
+  const auto read = process::read_state_file(
+      path, "a module that has crashed may not be rolled back until it crashes again", decode);
+  if (!read) spdlog::warn("{}", read.error().message);
   return crashes;
 }
 
@@ -73,18 +72,23 @@ Result<DiskStore> DiskStore::open(Paths paths) {
   std::error_code failed;
   for (fs::directory_iterator at(directory, failed), end; at != end; at.increment(failed)) {
     if (at->path().extension() != deployment_extension) continue;
-    auto read = read_deployment(at->path());
-    if (!read) {
-      return error(ErrorCode::failed,
-                   "deployment {} cannot be read: {}: restore the file, or remove it to run the newest "
-                   "revision without a replacement",
-                   at->path().string(), read.error().message);
-    }
-    mark_earlier_crashes(at->path(), read.value(), store.crashes_);
-    store.saved_.emplace(at->path().stem(), std::move(read).value());
+    const fs::path& path = at->path();
+    const auto decode = [&](std::string_view bytes) -> Result<void> {
+      SHOAL_TRY(deployment, decode_deployment(bytes));
+      if (deployment.module != path.stem())
+        return error(ErrorCode::failed, "it belongs to module {}", deployment.module);
+      mark_earlier_crashes(path, deployment, store.crashes_);
+      store.saved_.emplace(path.stem(), std::move(deployment));
+      return success();
+    };
+    SHOAL_TRYV(process::read_state_file(
+        path, "the module runs as in the newest revision, without a gradual replacement or a rollback",
+        decode));
   }
   if (failed && failed != std::errc::no_such_file_or_directory)
-    return error(ErrorCode::failed, "directory {} cannot be read: {}", directory.string(), failed.message());
+    return error(ErrorCode::bad_config,
+                 "{} cannot be read: {}: restore the directory, or check its permissions", directory.string(),
+                 failed.message());
   return store;
 }
 

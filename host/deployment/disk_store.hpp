@@ -19,7 +19,8 @@ class DiskStore : public Store {
     std::filesystem::path crashes;      // a file with lines of the form "UNIX_MS SHA256"
   };
 
-  // Fails if a stored deployment cannot be read, because ignoring it would make the host run outdated code.
+  // Fails with bad_config if a stored deployment cannot be read, because ignoring it would make the host run
+  // outdated code. An unreadable list of crashes is only logged.
   static Result<DiskStore> open(Paths paths);
 
   std::vector<Deployment> deployments() const override;

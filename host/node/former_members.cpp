@@ -2,25 +2,33 @@
 
 #include <spdlog/spdlog.h>
 
-#include "cluster/transport/key_file.hpp"
+#include "host/config/names.hpp"
+#include "host/process/state_file.hpp"
 #include "shoal/base/files.hpp"
 
 namespace shoal::node {
 
 // The first line is the cluster's name. Each further line has a member's address and name.
 Result<std::optional<NamesByAddress>> FormerMembers::read(const std::string& cluster_name) const {
-  std::optional<NamesByAddress> members;
-  const auto file = transport::read_key_file(path_);
-  if (!file && file.error().code == ErrorCode::not_found) return members;
-  if (!file)
-    return error(ErrorCode::failed, "cannot read the former members: {}: repair or delete it",
-                 file.error().message);
-  if (!file.value().starts_with(cluster_name + "\n")) return members;
-  members.emplace();
-  for (const transport::FileLine& line : transport::lines_of(file.value())) {
-    if (line.number > 1) members->emplace(line.words.front(), line.words.back());
-  }
-  return members;
+  std::string cluster;
+  NamesByAddress members;
+  const auto take_line = [&](const std::string& line) {
+    if (cluster.empty()) {
+      cluster = line;
+      return config::element_name_problem(cluster).empty();
+    }
+    const std::size_t space = line.find(' ');
+    members.emplace(line.substr(0, space), line.substr(space + 1));
+    return space != std::string::npos;
+  };
+  const auto decode = [&take_line](std::string_view text) -> Result<void> {
+    if (text.empty()) return error(ErrorCode::failed, "it is empty");
+    return process::decode_lines(text, take_line);
+  };
+  SHOAL_TRYV(process::read_state_file(
+      path_, "a first seed that reaches no member forms a second cluster, so start the other members first",
+      decode));
+  return cluster == cluster_name ? std::optional(std::move(members)) : std::nullopt;
 }
 
 void FormerMembers::follow(const management::ClusterView& view) {

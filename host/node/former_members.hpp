@@ -18,8 +18,8 @@ class FormerMembers {
  public:
   explicit FormerMembers(const std::filesystem::path& data_directory) : path_(data_directory / "members") {}
 
-  // Returns nullopt if this host has not been a member of the cluster with this name. Fails if the file
-  // exists but is unusable.
+  // Returns nullopt if this host has not been a member of the cluster with this name. Fails as
+  // `read_state_file` does.
   Result<std::optional<NamesByAddress>> read(const std::string& cluster_name) const;
   // Writes the file if the members have changed. A failure is logged once, and retried by the next call.
   void follow(const management::ClusterView& view);

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <spdlog/spdlog.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,8 +16,10 @@
 #include "host/config/type_settings.hpp"
 #include "host/process/problems.hpp"
 #include "host/process/random_number.hpp"
+#include "host/process/state_file.hpp"
 #include "journal/file/posix_storage.hpp"
 #include "shoal/base/files.hpp"
+#include "shoal/base/numbers.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::process {
@@ -119,17 +122,23 @@ fs::path state_store_directory(const config::Config& config) {
   return or_default(config.journal.state_store_directory, config, "state-store");
 }
 
-// If the data directory is not writable, its subdirectories are not reported separately.
-std::string data_directory_id(const config::Config& config) {
-  const std::filesystem::path file = config.node.data_dir / "id";
-  std::uint64_t id = 0;
-  if (!(std::ifstream(file) >> id)) {
-    id = random_number();
-    std::ofstream(file) << id << '\n';
-  }
-  return std::to_string(id);
+// Release 0.2 did not write the file atomically, so a crash or a full disk may have left it empty.
+Result<std::string> data_directory_id(const config::Config& config) {
+  const fs::path file = config.node.data_dir / "id";
+  std::string id;
+  SHOAL_TRYV(read_state_lines(
+      file, "a host with a new node.name first waits for its former claim on the journal to expire",
+      [&id](const std::string& line) {
+        return std::exchange(id, line).empty() && parse_number<std::uint64_t>(line);
+      }));
+  if (!id.empty()) return id;
+  id = std::to_string(random_number());
+  if (const Result<void> written = replace_file(file, id + '\n'); !written)
+    spdlog::warn("{}: check its disk", written.error().message);
+  return id;
 }
 
+// If the data directory is not writable, its subdirectories are not reported separately.
 Result<void> check_directories(const config::Config& config) {
   const Result<void> own = check_directory("node.data_dir", config.node.data_dir);
   Problems problems;
@@ -185,8 +194,10 @@ Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
   const fs::path lock_path = path / lock_name;
   const int fd = open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) {
-    return error(ErrorCode::failed, "node.data_dir: {} cannot be opened: {}", lock_path.string(),
-                 std::strerror(errno));
+    return error(ErrorCode::bad_config,
+                 "node.data_dir: {} cannot be opened: {}: if no host uses the directory, remove the file, "
+                 "which holds no data",
+                 lock_path.string(), std::strerror(errno));
   }
   if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
     close(fd);

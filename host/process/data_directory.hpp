@@ -32,8 +32,8 @@ std::filesystem::path seek_file(const config::Config& config, const std::string&
 std::filesystem::path module_cache_directory(const config::Config& config);
 
 // Returns the data directory's random id, and creates it if it is missing. If it cannot be stored, the next
-// process gets another one. Requires: the directory is locked.
-std::string data_directory_id(const config::Config& config);
+// process gets another one. Fails as `read_state_file` does. Requires: the directory is locked.
+Result<std::string> data_directory_id(const config::Config& config);
 
 // Checks that all required directories can be created and written, without creating them. The error is
 // bad_config, with one line per directory that names the directory's configuration key.

@@ -2,10 +2,12 @@
 
 #include <fmt/core.h>
 
-#include <fstream>
+#include <sstream>
 
+#include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/process/data_directory.hpp"
+#include "host/process/state_file.hpp"
 #include "shoal/base/files.hpp"
 
 namespace shoal::sources {
@@ -21,18 +23,39 @@ bool starts_at_own_position(const config::Config& config, const config::Source& 
 
 }  // namespace
 
-SeekTargets saved_seeks(const config::Config& config, const std::string& source) {
+Result<SeekTargets> saved_seeks(const config::Config& config, const std::string& source) {
   SeekTargets targets;
-  std::ifstream in(process::seek_file(config, source));
-  std::string topic;
-  Partition partition;
-  for (Offset offset; in >> topic >> partition.value >> offset.value;) targets[{topic, partition}] = offset;
+  const auto take_line = [&targets](const std::string& line) {
+    std::istringstream words(line);
+    std::string topic;
+    Partition partition;
+    Offset offset;
+    if (!(words >> topic >> partition.value >> offset.value) || !words.eof()) return false;
+    targets[{topic, partition}] = offset;
+    return config::topic_problem(topic).empty();
+  };
+  SHOAL_TRYV(process::read_state_lines(
+      process::seek_file(config, source),
+      "the source starts as configured, unless you repeat 'shoal source seek' before you resume it",
+      take_line));
   return targets;
+}
+
+Result<void> check_saved_seeks(const config::Config& config) {
+  const std::string prefix = process::seek_file(config, "").filename();
+  std::error_code ignored;
+  for (std::filesystem::directory_iterator at(config.node.data_dir, ignored), end; at != end;
+       at.increment(ignored)) {
+    const std::string name = at->path().filename();
+    if (name.starts_with(prefix)) SHOAL_TRYV(saved_seeks(config, name.substr(prefix.size())));
+  }
+  return success();
 }
 
 Result<void> save_seeks(const config::Config& config, const config::Source& source, SeekTargets targets) {
   if (starts_at_own_position(config, source)) return success();
-  targets.merge(saved_seeks(config, source.name));
+  SHOAL_TRY(saved, saved_seeks(config, source.name));
+  targets.merge(saved);
   std::string text;
   for (const auto& [partition, offset] : targets)
     text += fmt::format("{} {} {}\n", partition.first, partition.second.value, offset.value);

@@ -87,7 +87,7 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
     config::Start start) const {
   const config::Source& source = *of.config;
   if (!ctx_.lanes->paused_sources().contains(source.name)) forget_seeks(*of.snapshot, source.name);
-  const SeekTargets seeks = saved_seeks(*of.snapshot, source.name);
+  SHOAL_TRY(seeks, saved_seeks(*of.snapshot, source.name));
   kafka::StartQuestion question{std::nullopt, std::move(partitions), start, source.start_time_ms};
   if (source.offsets == config::OffsetStorage::group) question.group = source.group;
   SHOAL_TRY(starts, ctx_.topics->start_offsets(

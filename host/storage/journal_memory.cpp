@@ -2,11 +2,12 @@
 
 #include <spdlog/spdlog.h>
 
-#include <fstream>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "host/process/clock.hpp"
+#include "host/process/state_file.hpp"
 #include "journal/application_type.hpp"
 #include "shoal/base/files.hpp"
 
@@ -20,17 +21,19 @@ constexpr std::chrono::seconds memory_save_interval{2};
 
 Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_directory,
                                               journal::LogMemory& logs) {
-  const std::filesystem::path path = data_directory / memory_file;
-  std::error_code failure;
-  if (!std::filesystem::exists(path, failure) && !failure) return RememberedJournal{};
-  std::ifstream in(path, std::ios::binary);
   RememberedJournal known;
-  std::string text;
-  if (std::getline(in, known.cluster) && std::getline(in, known.place) && std::getline(in, text, '\0') &&
-      logs.merge(text))
-    return known;
-  return error(ErrorCode::refused, "{} is damaged or unreadable, so the journal cannot be checked against it",
-               path.string());
+  const auto decode = [&](std::string_view bytes) -> Result<void> {
+    std::istringstream in{std::string(bytes)};
+    std::string text;
+    if (std::getline(in, known.cluster) && std::getline(in, known.place) && std::getline(in, text, '\0') &&
+        logs.merge(text))
+      return success();
+    return error(ErrorCode::failed, "its checksum does not match");
+  };
+  SHOAL_TRYV(process::read_state_file(
+      data_directory / memory_file,
+      "the next start cannot tell whether the journal is the right one, or has lost records", decode));
+  return known;
 }
 
 void apply_notes(const journal::Notes& notes, const std::string& cluster, journal::LogMemory& logs) {
@@ -44,11 +47,6 @@ void apply_notes(const journal::Notes& notes, const std::string& cluster, journa
 
 JournalMemory::JournalMemory(std::filesystem::path data_directory, std::string cluster)
     : data_directory_(std::move(data_directory)), cluster_(std::move(cluster)) {
-  if (Result<RememberedJournal> known = read_journal_memory(data_directory_, logs_)) {
-    place_ = std::move(known).value().place;
-  } else {
-    spdlog::warn("{}: the host writes it again", known.error().message);
-  }
   writer_.run([this] {
     while (!writer_.stops_within(memory_save_interval)) save();
   });
@@ -57,6 +55,13 @@ JournalMemory::JournalMemory(std::filesystem::path data_directory, std::string c
 JournalMemory::~JournalMemory() {
   writer_.stop();
   save();
+}
+
+Result<void> JournalMemory::load() {
+  SHOAL_TRY(known, read_journal_memory(data_directory_, logs_));
+  const std::lock_guard lock(mutex_);
+  place_ = std::move(known.place);
+  return success();
 }
 
 // The notes of a journal that is refused must not erase anything, so they are first applied to a copy.

@@ -23,7 +23,7 @@ struct RememberedJournal {
 };
 
 // Adds a data directory's memory to `logs`. A missing file adds nothing.
-// Fails with `refused` if the file is damaged.
+// Fails as `read_state_file` does.
 Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_directory,
                                               journal::LogMemory& logs);
 // Forgets what the notes accept as lost for that cluster.
@@ -42,6 +42,8 @@ class JournalMemory {
   JournalMemory(std::filesystem::path data_directory, std::string cluster);
   ~JournalMemory();
 
+  // Reads the file, as `read_journal_memory` does. It must succeed before any other call.
+  Result<void> load();
   // Must succeed before the host changes the journal. Fails with `refused` if the journal has none of the
   // remembered entity types' logs, or is too new for this build. It blocks as long as `has_log` does.
   Result<void> admit(const Found& found);

@@ -103,12 +103,14 @@ KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t
 
 KafkaShardLogs::~KafkaShardLogs() { stop(); }
 
-void KafkaShardLogs::start(const config::Config& config) {
+Result<void> KafkaShardLogs::start(const config::Config& config) {
   open_coordinator_topic(config.node.name);
-  if (config.cluster.is_on()) return;
+  if (config.cluster.is_on()) return success();
+  SHOAL_TRY(id, process::data_directory_id(config));
   claim_ = std::make_unique<JournalClaim>(
-      *this, sharding::StandaloneClaim({cluster::Uid{owner_}, host_, ""}, process::data_directory_id(config),
+      *this, sharding::StandaloneClaim({cluster::Uid{owner_}, host_, ""}, id,
                                        {config.cluster.name, config.cluster.renamed_from}));
+  return success();
 }
 
 void KafkaShardLogs::begin_claim() {

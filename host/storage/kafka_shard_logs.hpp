@@ -34,7 +34,7 @@ class KafkaShardLogs final : public ShardLogs {
   ~KafkaShardLogs() override;
 
   Result<void> give(engine::Lane& lane) override;
-  void start(const config::Config& config) override;
+  Result<void> start(const config::Config& config) override;
   void begin_claim() override;
   Result<void> check_claim() const override;
   void release_claim() override;

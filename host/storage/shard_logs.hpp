@@ -32,7 +32,7 @@ class ShardLogs {
   // Gives a lane its logs. Requires: the lane has not been started.
   virtual Result<void> give(engine::Lane& lane) = 0;
   // Starts to prepare the journal. The functions below require this one. Requires: all lanes have their logs.
-  virtual void start(const config::Config&) {}
+  virtual Result<void> start(const config::Config&) { return success(); }
   // Lets a standalone host claim a journal that `Journal::open_shard_logs` could not lock. Its shards open
   // their logs only once it holds the claim. Further calls do nothing.
   virtual void begin_claim() {}

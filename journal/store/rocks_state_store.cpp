@@ -161,7 +161,8 @@ Result<Begun> begin(const StoreOptions& options) {
   if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
   if (!destroying.status.ok()) {
     return error(ErrorCode::already_exists,
-                 "the state store in {} cannot be recreated: {}: stop the process that has it open",
+                 "the state store in {} cannot be recreated: {}: stop the process that has it open, or else "
+                 "remove the directory, which is only a cache",
                  options.directory, destroying.status.ToString());
   }
   Opening opening = open_to_write(options);

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
-#include <sstream>
 
 #include "host/api/percent.hpp"
 #include "host/engine/entities/failures/crash_guard.hpp"
 #include "host/http/member_wire.hpp"
 #include "host/process/clock.hpp"
+#include "host/process/state_file.hpp"
 #include "host/services/host_parts.hpp"
 #include "shoal/base/files.hpp"
 
@@ -102,17 +102,22 @@ void add_crash_warnings(const engine::CrashList& crashes, const engine::TypeDire
 CrashMonitor::CrashMonitor(Options options)
     : options_(std::move(options)),
       board_(options_.member, [this](const engine::CrashList& crashes) { save(crashes); }) {
-  std::ostringstream bytes;
-  bytes << std::ifstream(options_.file, std::ios::binary).rdbuf();
-  saved_.merge_encoded(bytes.str());
-  board_.merge_encoded(bytes.str());
+  const auto decode = [this](std::string_view bytes) -> Result<void> {
+    const bool is_intact = saved_.merge_encoded(bytes);
+    board_.merge_encoded(bytes);
+    // This also drops a truncated last entry, which would hide the entries that are appended after it.
+    const std::string compacted = saved_.encode();
+    if (compacted != bytes && !replace_file(options_.file, compacted)) warn_of_unsaved_crashes(options_.file);
+    if (!is_intact)
+      spdlog::warn("{} was damaged, and has lost its last entries: a crash may be repeated",
+                   options_.file.string());
+    return success();
+  };
+  const auto read = process::read_state_file(options_.file, "a crash may be repeated", decode);
+  if (!read) spdlog::warn("{}", read.error().message);
   for (const engine::Crash& crash : saved_.all()) {
     if (crash.verdict != engine::CrashVerdict::pending) logged_.merge(crash);
   }
-  // This also drops a truncated last entry, which would hide the entries that are appended after it.
-  const std::string compacted = saved_.encode();
-  if (compacted != bytes.str() && !replace_file(options_.file, compacted))
-    warn_of_unsaved_crashes(options_.file);
 }
 
 void CrashMonitor::attach(OtherMembers& others) {

@@ -37,7 +37,8 @@ class CrashMonitor {
     std::function<void()> wake;  // schedules a call of `poll` [any-thread]
   };
 
-  // Reads and compacts the file, so it must precede `engine::report_crashes`.
+  // Reads and compacts the file, so it must precede `engine::report_crashes`. An unreadable or damaged file
+  // is only logged.
   explicit CrashMonitor(Options options);
 
   engine::CrashBoard& board() { return board_; }

@@ -1,29 +1,35 @@
 #include "host/features/repair/source_operations.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
+#include "host/config/names.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 #include "host/features/repair/pipeline_reset.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
 #include "host/process/data_directory.hpp"
+#include "host/process/state_file.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/saved_seeks.hpp"
 #include "shoal/base/files.hpp"
 
 namespace shoal::control {
 
-SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control)
-    : parts_(parts), control_(control) {
-  const auto config = parts_.config->get();
-  if (config->cluster.is_on()) return;
+Result<void> restore_paused_sources(const config::Config& config, engine::LaneGroup& lanes) {
+  SHOAL_TRYV(sources::check_saved_seeks(config));
+  if (config.cluster.is_on()) return success();
   std::set<std::string> names;
-  std::ifstream in(process::paused_sources_file(*config));
-  for (std::string name; std::getline(in, name);) names.insert(name);
-  parts_.lanes->set_paused_sources(names);
+  SHOAL_TRYV(
+      process::read_state_lines(process::paused_sources_file(config),
+                                "all paused sources resume at the next start, and their saved seeks are lost",
+                                [&names](const std::string& name) {
+                                  names.insert(name);
+                                  return config::element_name_problem(name).empty();
+                                }));
+  lanes.set_paused_sources(names);
+  return success();
 }
 
 SourceOperations::~SourceOperations() {

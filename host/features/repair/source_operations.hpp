@@ -18,9 +18,7 @@ namespace shoal::control {
 
 class SourceOperations final : public management::SourcesApi {
  public:
-  // Pauses the sources in the file, including those that the application adds later.
-  // Requires: no source has started. [control]
-  SourceOperations(SourceSeek::Parts parts, ControlLoop& control);
+  SourceOperations(SourceSeek::Parts parts, ControlLoop& control) : parts_(parts), control_(control) {}
   // Abandons a running seek.
   ~SourceOperations() override;
   SourceOperations(const SourceOperations&) = delete;

@@ -31,7 +31,7 @@ TEST_F(DiskStoreTest, ADamagedDeploymentIsNamed) {
   std::filesystem::resize_file(directory_ / "deployments" / "bank.deployment", 20);
   const auto opened = open();
   ASSERT_FALSE(opened.has_value());
-  EXPECT_THAT(opened.error().message, testing::HasSubstr("bank.deployment cannot be read"));
+  EXPECT_THAT(opened.error().message, testing::HasSubstr("bank.deployment is damaged"));
 }
 
 TEST_F(DiskStoreTest, AFailedWriteChangesNothing) {

@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
+#include "shoal/base/files.hpp"
+
 namespace shoal::process {
 namespace {
 
@@ -46,6 +48,24 @@ TEST_F(DataDirectoryTest, APathThatIsAFileIsAnErrorThatNamesIt) {
   const auto locked = DataDirectory::lock(file);
   ASSERT_FALSE(locked.has_value());
   EXPECT_NE(locked.error().message.find(file.string()), std::string::npos);
+}
+
+TEST_F(DataDirectoryTest, TheTemporaryFilesOfAKilledHostAreDeleted) {
+  const auto kept = path_ / "seek-unfinished";
+  const auto left = path_ / fmt::format("members{}aB3xYz", unfinished_file_mark);
+  ASSERT_TRUE(replace_file(kept, "") && replace_file(left, ""));
+  ASSERT_TRUE(DataDirectory::lock(path_));
+  EXPECT_TRUE(std::filesystem::exists(kept));
+  EXPECT_FALSE(std::filesystem::exists(left));
+}
+
+TEST_F(DataDirectoryTest, AnEmptyIdIsReplacedByOneThatLasts) {
+  config::Config config;
+  config.node.data_dir = path_;
+  ASSERT_TRUE(replace_file(path_ / "id", ""));
+  const std::string id = data_directory_id(config).value();
+  EXPECT_NE(id, "");
+  EXPECT_EQ(data_directory_id(config).value(), id);
 }
 
 TEST_F(DataDirectoryTest, DeletingTheStateStoreMustLoseNothingElse) {
