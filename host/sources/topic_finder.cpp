@@ -60,7 +60,7 @@ Result<PartitionCounts> TopicFinder::matching_topics(const Source& source) {
   PartitionCounts matching;
   for (const auto& [topic, count] : all.value()) {
     const bool matches = std::ranges::any_of(
-        source.patterns, [&topic = topic](const config::TopicPattern& one) { return one.matches(topic); });
+        source.patterns, [&name = topic](const config::TopicPattern& one) { return one.matches(name); });
     if (matches && !is_of_kafka_itself(topic) && !ctx_.outputs->get()->written.contains(topic) &&
         topic != settled_topic(*source.snapshot)) {
       matching.emplace(topic, count);
