@@ -194,6 +194,30 @@ class PlantedViolations(unittest.TestCase):
             '"""Goal and method, told at sufficient length."""\ntime.sleep(1)\n',
         )
 
+    def test_second_implementations_of_basic_operations(self):
+        for line in (
+            "std::from_chars(a, b, c);",
+            "std::stoull(a);",
+            "std::ifstream in(a);",
+            "::fsync(a);",
+            "fs::rename(a, b);",
+            "if (rename(a, b) != 0) return;",
+            "::posix_spawn(&a, b);",
+            "rd_kafka_query_watermark_offsets(a);",
+            "rd_kafka_offsets_for_times(a);",
+            "rd_kafka_consume_start_queue(a);",
+        ):
+            for path in ("host/app.cpp", "cluster/a.cpp", "journal/a.cpp"):
+                self.expect("operation", path, f"void f() {{ {line} }}\n")
+        for line in ("// Never fsync(2) here.", "storage.rename(a, b);", "on_rename(a);"):
+            self.assertEqual(set(), found({"host/app.cpp": line + "\n"}))
+
+    def test_an_exemption_from_a_basic_operation_is_specific_and_must_be_needed(self):
+        path, reading = "host/process/memory_limit.cpp", "std::ifstream in(a);\n"
+        self.assertEqual(set(), found({path: reading}))
+        self.expect("operation", path, reading + "::fsync(a);\n")
+        self.expect("operation", path, "int a;\n")
+
     def test_pure_files(self):
         path = "host/engine/shard_tables/offset_ledger.cpp"
         self.expect("pure", path, "auto now = std::chrono::steady_clock::now();\n")

@@ -3,6 +3,7 @@
 import fnmatch
 import re
 
+import operations
 from tree import Violation, blanked, lines_matching
 
 SLEEP = r"\b(sleep_for|sleep_until)\b|\b(usleep|nanosleep)\s*\(|(?<![.>])\bsleep\s*\(\s*\d"
@@ -240,5 +241,6 @@ def check(tree):
         check_goal,
         check_pragma,
         check_integers,
+        operations.check,
     )
     return [violation for rule in rules for violation in rule(tree)]
