@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/engine/partitions/lane_partition.hpp"
 #include "host/sources/partition_name.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
