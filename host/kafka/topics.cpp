@@ -285,7 +285,7 @@ Result<std::vector<GroupOffset>> TopicClient::State::fetch_committed(
 // Fails if any partition does, so nullopt means that no record is as recent as the query's time.
 Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(std::span<const OffsetQuery> queries,
                                                                       const Deadline& deadline) const {
-  const auto found = journal::list_offsets(client.get(), queries, deadline);
+  const auto found = journal::list_offsets(client.get(), queries, journal::OffsetRetries::one, deadline);
   if (!found && queries.size() > 1)
     return failure(found.error().code, fmt::format("topic {}: listing its offsets", queries.front().topic));
   std::vector<std::optional<Offset>> offsets;

@@ -193,7 +193,7 @@ Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& 
                                                              const KafkaDeadline& deadline) const {
   std::vector<OffsetQuery> queries;
   for (std::int32_t i = 0; std::cmp_less(i, count); ++i) queries.push_back({topic, first + i, which});
-  const ListedOffsets listed = list_offsets(consumer.get(), queries, deadline);
+  const ListedOffsets listed = list_offsets(consumer.get(), queries, OffsetRetries::until_deadline, deadline);
   if (!listed) return failure(listed.error().code, "topic " + topic);
   std::vector<std::int64_t> ends;
   for (const auto& [offset, code] : listed.value()) {

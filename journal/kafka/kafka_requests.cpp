@@ -88,7 +88,7 @@ ListedOffsets list_offsets_once(rd_kafka_t* client, std::span<const OffsetQuery>
 // librdkafka caches that a partition is unknown or has no leader, and does not ask again for many minutes. A
 // partition that is still unknown after one refresh does not exist. But if the client knew it earlier in this
 // call, the metadata may be from a broker that has not yet learned of a new topic.
-ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries, OffsetRetries retries,
                            const KafkaDeadline& deadline) {
   bool was_known = false;
   for (bool is_retry = false;; is_retry = true) {
@@ -100,7 +100,7 @@ ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> quer
       stale.insert(queries[i].topic);
       was_known = was_known || code != RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
     }
-    if (stale.empty() || (is_retry && !was_known)) return listed;
+    if (stale.empty() || (is_retry && (retries == OffsetRetries::one || !was_known))) return listed;
     if (is_retry) back_off(client, deadline);
     if (deadline.left_ms() < attempt_ms_min) return listed;
     for (const std::string& topic : stale)

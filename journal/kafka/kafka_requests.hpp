@@ -84,10 +84,14 @@ using ListedOffsets = KafkaResult<std::vector<ListedOffset>>;
 // gets an error of its own, unless all do. A broker's error or silence fails the whole call.
 ListedOffsets list_offsets_once(rd_kafka_t* client, std::span<const OffsetQuery> queries,
                                 const KafkaDeadline& deadline);
-// Like `list_offsets_once`, but refreshes the metadata and retries until the deadline while a leader is
-// missing. Use it instead of librdkafka's watermark query, which can succeed with wrong offsets after one of
-// its two requests has failed.
-ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries,
+
+// A thread that also serves other partitions retries only once, because a leader may be missing for long.
+enum class OffsetRetries { one, until_deadline };
+
+// Like `list_offsets_once`, but refreshes the metadata and retries if a leader is missing. Use it instead of
+// librdkafka's watermark query, which can succeed with wrong offsets after one of its two requests has
+// failed.
+ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries, OffsetRetries retries,
                            const KafkaDeadline& deadline);
 
 struct NewKafkaTopic {

@@ -113,10 +113,11 @@ TEST_F(TopicClientTest, AFailedOffsetRequestNeverGivesWrongWatermarks) {
   EXPECT_GT(answers, 0);
 }
 
+// All sources share one thread, so the request must not wait for a leader until its timeout.
 TEST_F(TopicClientTest, APartitionWithoutALeaderFailsTheRequestForOffsets) {
   cluster.make_topic("flights", 2);
   cluster.set_has_leader("flights", false);
-  const std::chrono::seconds timeout(1);
+  const std::chrono::hours timeout(1);
   const std::array<PartitionTime, 2> times{{{Partition{1}, 1'000}, {Partition{0}, 1'000}}};
   const auto since = client->first_since("flights", times, timeout);
   ASSERT_FALSE(since);
