@@ -41,17 +41,6 @@ Result<SeekTargets> saved_seeks(const config::Config& config, const std::string&
   return targets;
 }
 
-Result<void> check_saved_seeks(const config::Config& config) {
-  const std::string prefix = process::seek_file(config, "").filename();
-  std::error_code ignored;
-  for (std::filesystem::directory_iterator at(config.node.data_dir, ignored), end; at != end;
-       at.increment(ignored)) {
-    const std::string name = at->path().filename();
-    if (name.starts_with(prefix)) SHOAL_TRYV(saved_seeks(config, name.substr(prefix.size())));
-  }
-  return success();
-}
-
 Result<void> save_seeks(const config::Config& config, const config::Source& source, SeekTargets targets) {
   if (starts_at_own_position(config, source)) return success();
   SHOAL_TRY(saved, saved_seeks(config, source.name));

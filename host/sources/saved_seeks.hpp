@@ -13,8 +13,6 @@ namespace shoal::sources {
 
 // Fails as `read_state_file` does.
 Result<SeekTargets> saved_seeks(const config::Config& config, const std::string& source);
-// Reads the targets of all sources, because a starting host does not know its application's sources yet.
-Result<void> check_saved_seeks(const config::Config& config);
 // Adds to the saved targets durably. Does nothing if a log or the group keeps the source's position.
 Result<void> save_seeks(const config::Config& config, const config::Source& source, SeekTargets targets);
 void forget_seeks(const config::Config& config, const std::string& source);

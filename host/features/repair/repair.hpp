@@ -22,9 +22,9 @@ void add_orphaned_rows(HostParts& host);
 void add_blockages(HostParts& host, const LetterParts& letters);
 // Pauses, seeks and resets sources.
 void add_source_operations(HostParts& host);
-// Checks the saved seeks. On a standalone host, it also pauses the sources that were paused before the
-// restart, including those that the application adds later. Fails as `read_state_file` does. Requires: no
-// source has started.
+// On a standalone host, pauses the sources that were paused before the restart, including those that the
+// application adds later, and checks their saved seeks. Fails as `read_state_file` does. Requires: no source
+// has started.
 Result<void> restore_paused_sources(const config::Config& config, engine::LaneGroup& lanes);
 
 }  // namespace shoal::control

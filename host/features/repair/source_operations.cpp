@@ -18,7 +18,6 @@
 namespace shoal::control {
 
 Result<void> restore_paused_sources(const config::Config& config, engine::LaneGroup& lanes) {
-  SHOAL_TRYV(sources::check_saved_seeks(config));
   if (config.cluster.is_on()) return success();
   std::set<std::string> names;
   SHOAL_TRYV(
@@ -28,6 +27,7 @@ Result<void> restore_paused_sources(const config::Config& config, engine::LaneGr
                                   names.insert(name);
                                   return config::element_name_problem(name).empty();
                                 }));
+  for (const std::string& name : names) SHOAL_TRYV(sources::saved_seeks(config, name));
   lanes.set_paused_sources(names);
   return success();
 }

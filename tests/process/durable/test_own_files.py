@@ -118,6 +118,13 @@ class OwnFiles(unittest.TestCase):
             is_ready = host.get("/readyz")[0] == 200
             return is_ready and host.ask("register", "a", "look") == (200, {"sum": 5, "changes": 1})
 
+        # A temporary file of release 0.2, or one that an operator has moved aside, is not the host's own.
+        stray = host.folder / "data/seek-rows.new"
+        overwrite(stray)
+        self.assertTrue(self.starts(host, has_its_state), host.log())
+        self.assertEqual(0, host.stop())
+        stray.unlink()
+
         expected = {"deployments", "journal-memory", "lock", "paused-sources", "revisions", "seek-rows"}
         self.spoil_each_file(host, expected | WARNED | REBUILT, has_its_state)
 
