@@ -25,7 +25,8 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 # Warnings do not stop a user's build, and the compiler reports none in precompiled headers.
 WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Wconversion", "-Wno-sign-conversion")
 # This clang rejects the compile-time format checks in spdlog's headers. The compilers make those checks.
-OPTIONS = (*WARNINGS, "-DFMT_CONSTEVAL=")
+# It also reports that std::stable_sort of libstdc++ 12 calls a deprecated function.
+OPTIONS = (*WARNINGS, "-DFMT_CONSTEVAL=", "-Wno-deprecated-declarations")
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {

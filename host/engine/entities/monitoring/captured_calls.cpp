@@ -37,7 +37,6 @@ std::shared_ptr<TurnCapture> begin_capture(const ShardContext& context, const Tu
 
 template <class Cause>
 [[gnu::noinline]] Handled handle_watched(const ShardContext& context, TurnReruns& reruns, Turn& turn,
-                                         // NOLINTNEXTLINE(performance-unnecessary-value-param)
                                          Entity& entity, bool is_new, Cause cause) {
   const std::shared_ptr<TurnCapture> capture = begin_capture(context, turn, entity, turn.message());
   const auto call = call_of(cause);
