@@ -51,6 +51,7 @@ struct ClaimRequest {
   // number after that of the last valid claim.
   std::optional<Decision> decision;
   std::uint32_t lease_ms = 0;  // the lease of the claiming owner
+  std::string bookmark{};      // where the claim's scan may start (read_from.hpp)
 };
 
 }  // namespace shoal::journal

@@ -38,6 +38,7 @@
 #include "journal/claim.hpp"
 #include "journal/ids.hpp"
 #include "journal/log_follower.hpp"
+#include "journal/read_from.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/result.hpp"
 
@@ -58,7 +59,9 @@ struct Claimed {
   Sequence next;  // the sequence number of the next append; the lane must read all earlier records
   // How long earlier owners may still answer reads under their leases, or 0 if no earlier owner can.
   std::uint32_t earlier_lease_ms = 0;
-  std::vector<OwnedEpoch> epochs;  // the valid epochs still in the log, ending with this one
+  // The valid epochs still in the log, ending with this one. Those before the request's bookmark may be
+  // missing.
+  std::vector<OwnedEpoch> epochs;
   JournalId journal{};
 };
 
@@ -174,7 +177,10 @@ class LaneLog {
   // if the shard is closed meanwhile. The reads of one shard run sequentially, and may wait until every
   // claimed shard has been read once or closed.
   // Requires: the shard is claimed, and has neither failed nor begun closing.
-  virtual void read(LogShard shard, Sequence from) = 0;
+  virtual void read(LogShard shard, ReadFrom from) = 0;
+  // Returns a bookmark (read_from.hpp) at or before the shard's next append, without any I/O. It may be
+  // empty. Requires: the shard is claimed, and neither failed nor closed.
+  virtual std::string bookmark(LogShard) const { return {}; }
   virtual void give_back(const ReadChunk& chunk) = 0;
   // A hint that requests are waiting for the shard's recovery. Until the end of its next read, the shard is
   // served before others. A log that reads all its shards in one pass ignores this.

@@ -6,8 +6,8 @@
 //   follow ─► the epochs ─► records and progress… ─► unfollow, or hand_over ─► LaneLog::claim
 //                                  └─► a problem (the last result)
 //
-// A shard's records begin at its last checkpoint, or else at its first record, and have no gaps. Results wait
-// in one bounded queue, so all reading pauses while the lane takes none.
+// A shard's records begin at `from` or at its last checkpoint, whichever is later, and have no gaps. Results
+// wait in one bounded queue, so all reading pauses while the lane takes none.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +17,7 @@
 
 #include "journal/chain.hpp"
 #include "journal/ids.hpp"
+#include "journal/read_from.hpp"
 
 namespace shoal::journal {
 
@@ -32,15 +33,17 @@ struct Followed {
   // If not empty, the shard is no longer followed, for example because its owner has deleted records before
   // they were read.
   std::string problem{};
+  // A bookmark at or before the first of `records`. It is empty unless they include a light_begin.
+  std::string bookmark{};
 
   // The memory that the result takes in a queue.
-  std::size_t bytes() const { return sizeof(Followed) + records.size(); }
+  std::size_t bytes() const { return sizeof(Followed) + records.size() + bookmark.size(); }
 };
 
 class LogFollower {
  public:
   // Requires: the shard is neither followed nor claimed through this log.
-  virtual void follow(const std::string& type, ShardId shard) = 0;
+  virtual void follow(const std::string& type, ShardId shard, ReadFrom from = {}) = 0;
   // Discards the shard's pending results. Does nothing if the shard is not followed.
   virtual void unfollow(LogShard shard) = 0;
   // Like `unfollow`, but the shard's next claim and its first read continue behind the records that have been

@@ -37,6 +37,8 @@ enum class RecordKind : std::uint8_t {
   change_times = 13,     // when entities last changed; part of a checkpoint
   watermarks = 14,       // the shard's progress in event time
   fragment = 15,         // a piece of a larger record; since cluster version 2
+  light_begin = 16,      // the shard's small tables are rewritten from here on; since cluster version 3
+  light_end = 17,        // they are complete; since cluster version 3
 };
 
 struct Event {
@@ -264,10 +266,19 @@ struct Fragment {
   std::string_view bytes;
 };
 
+// A light checkpoint repeats what a checkpoint does, except for snapshots, rows and reminders, which only the
+// state store receives. It frees no log, and is never the base of a recovery without that store.
+struct LightBegin {
+  std::uint64_t settings = 0;  // a hash of the type's settings that decide what the checkpoint contains
+};
+struct LightEnd {
+  Sequence begin;  // the sequence number of the matching light_begin
+};
+
 // The order of the alternatives is that of RecordKind.
-using RecordBody =
-    std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd, Renew, Closed,
-                 EntitiesStarted, EntitiesStopped, Crashes, Producer, ChangeTimes, Watermarks, Fragment>;
+using RecordBody = std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd,
+                                Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes, Producer,
+                                ChangeTimes, Watermarks, Fragment, LightBegin, LightEnd>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

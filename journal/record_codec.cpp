@@ -229,6 +229,9 @@ class BodyWriter {
     put_text(sink_, fragment.bytes);
   }
 
+  void put(const LightBegin& begin) { sink_.put(begin.settings); }
+  void put(const LightEnd& end) { sink_.put(end.begin.value); }
+
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
 
@@ -566,6 +569,12 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       break;
     case RecordKind::fragment:
       body = Fragment{reader.number(), reader.text()};
+      break;
+    case RecordKind::light_begin:
+      body = LightBegin{reader.number()};
+      break;
+    case RecordKind::light_end:
+      body = LightEnd{Sequence(reader.number())};
       break;
   }
   return is_done(reader);

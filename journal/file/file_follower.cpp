@@ -13,7 +13,7 @@ FileFollower::FileFollower(Storage& storage, FileLog& log, std::mutex& mutex, Op
                              deliver(std::move(result));
                            }}) {}
 
-void FileFollower::follow(const std::string& type, ShardId shard) {
+void FileFollower::follow(const std::string& type, ShardId shard, ReadFrom) {
   const LogShard key{type_number(type), shard};
   handed_over_.erase(key);
   SHOAL_ASSERT(following_.try_emplace(key, Following{++tickets_}).second);

@@ -31,7 +31,7 @@ class FileFollower final : public LogFollower {
   FileFollower(Storage& storage, FileLog& log, std::mutex& mutex, Options options);
 
   // [lane]
-  void follow(const std::string& type, ShardId shard) override;
+  void follow(const std::string& type, ShardId shard, ReadFrom from) override;
   void unfollow(LogShard shard) override;
   void hand_over(LogShard shard) override;
   void refresh(std::int64_t now_ns) override;

@@ -41,13 +41,13 @@ void FileLaneLog::claim(ClaimRequest request) {
   on_command();
 }
 
-void FileLaneLog::read(LogShard shard, Sequence from) {
+void FileLaneLog::read(LogShard shard, ReadFrom from) {
   const auto at = shards_.find(shard);
   SHOAL_ASSERT(at != shards_.end());
   {
     const std::lock_guard lock(mutex_);
     queued_reads_.push_back(
-        {shard, at->second.epoch, from, at->second.submitted, follower_.take_handed_over(shard)});
+        {shard, at->second.epoch, from.sequence, at->second.submitted, follower_.take_handed_over(shard)});
   }
   on_command();
 }

@@ -70,7 +70,7 @@ class FileLaneLog : public LaneLog {
   FileLaneLog& operator=(const FileLaneLog&) = delete;
 
   void claim(ClaimRequest request) override;
-  void read(LogShard shard, Sequence from) override;
+  void read(LogShard shard, ReadFrom from) override;
   void give_back(const ReadChunk& chunk) override;
   Sequence append(LogShard shard, const RecordBody& body) override;
   void submit() override;

@@ -19,7 +19,7 @@ KafkaFollower::~KafkaFollower() {
   while (!fetching_.empty()) stop_fetch(*fetching_.begin()->second);
 }
 
-void KafkaFollower::follow(const std::string& type, ShardId shard) {
+void KafkaFollower::follow(const std::string& type, ShardId shard, ReadFrom) {
   const LogShard key{type_number(type), shard};
   handed_over_.erase(key);
   SHOAL_ASSERT(logs_.try_emplace(key, Log{type, key}).second);

@@ -29,7 +29,7 @@ class KafkaFollower final : public LogFollower {
   KafkaFollower(const KafkaFollower&) = delete;
   KafkaFollower& operator=(const KafkaFollower&) = delete;
 
-  void follow(const std::string& type, ShardId shard) override;
+  void follow(const std::string& type, ShardId shard, ReadFrom from) override;
   void unfollow(LogShard shard) override;
   void hand_over(LogShard shard) override;
   void refresh(std::int64_t now_ns) override;

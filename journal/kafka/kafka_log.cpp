@@ -73,9 +73,9 @@ KafkaShard& KafkaLog::shard_of(LogShard shard) {
   return *at->second.shard;
 }
 
-void KafkaLog::read(LogShard shard, Sequence from) {
+void KafkaLog::read(LogShard shard, ReadFrom from) {
   const std::size_t before = shared_.outcomes.size();
-  shard_of(shard).read(from);
+  shard_of(shard).read(from.sequence);
   wake_for(before);
 }
 

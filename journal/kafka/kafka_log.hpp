@@ -31,7 +31,7 @@ class KafkaLog final : public LaneLog, private ShardCommits, private KafkaEvents
   KafkaLog& operator=(const KafkaLog&) = delete;
 
   void claim(ClaimRequest request) override;
-  void read(LogShard shard, Sequence from) override;
+  void read(LogShard shard, ReadFrom from) override;
   void give_back(const ReadChunk& chunk) override;
   void prioritize(LogShard shard) override { shared_.prioritized.insert(shard); }
   Sequence append(LogShard shard, const RecordBody& body) override;

@@ -109,12 +109,12 @@ void print_records() {
                                 ChangeTimes{times},
                                 Watermarks{2, 3, 4, 5}};
   if (cluster::active_version() >= 2) kinds.emplace_back(Fragment{40, "piece"});
+  if (cluster::active_version() >= 3) kinds.insert(kinds.end(), {LightBegin{60}, LightEnd{Sequence(70)}});
   each_kind("record", kinds, read, write_record);
-  if (cluster::active_version() >= 2) {
-    const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
-    effects.sources = newest;
+  const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
+  effects.sources = newest;
+  if (cluster::active_version() >= 2)
     sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
-  }
   std::string message = std::string(kafka_head_bytes, '\0') + write_record(CheckpointBegin{});
   seal_kafka_message({KafkaMessageKind::records,
                       {},

@@ -52,6 +52,10 @@ const char* name_of(journal::RecordKind kind) {
       return "watermarks";
     case journal::RecordKind::fragment:
       return "fragment";
+    case journal::RecordKind::light_begin:
+      return "light_begin";
+    case journal::RecordKind::light_end:
+      return "light_end";
   }
   return "unknown";
 }
@@ -248,6 +252,8 @@ struct AddBody {
     add_list(object, "dead_letters", part.letters, json_of_letters);
   }
   void operator()(const journal::CheckpointEnd& end) const { object["begin"] = end.begin.value; }
+  void operator()(const journal::LightBegin& begin) const { object["settings"] = begin.settings; }
+  void operator()(const journal::LightEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Renew& renew) const {
     if (renew.emits_done) object["emits_done"] = json_of_id(*renew.emits_done);
   }

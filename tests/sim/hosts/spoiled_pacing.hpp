@@ -26,7 +26,7 @@ class SpoiledPacing final : public journal::LaneLog, private journal::ShardCommi
     places_[{journal::type_number(request.type), request.shard}] = client_.open(request.type, request.shard);
     log_->claim(std::move(request));
   }
-  void read(LogShard shard, journal::Sequence from) override { log_->read(shard, from); }
+  void read(LogShard shard, journal::ReadFrom from) override { log_->read(shard, std::move(from)); }
   void give_back(const journal::ReadChunk& chunk) override { log_->give_back(chunk); }
   journal::Sequence append(LogShard shard, const journal::RecordBody& body) override {
     return appended_[shard] = log_->append(shard, body);
@@ -35,6 +35,7 @@ class SpoiledPacing final : public journal::LaneLog, private journal::ShardCommi
   journal::ShardCommits* shard_commits() override { return this; }
   bool has_capacity() const override { return log_->has_capacity(); }
   std::size_t record_bytes_max() const override { return log_->record_bytes_max(); }
+  std::string bookmark(LogShard shard) const override { return log_->bookmark(shard); }
   std::uint64_t retained_bytes(LogShard) const override { return 0; }
   journal::LogFollower* follower() override { return log_->follower(); }
   void close(LogShard shard) override {

@@ -91,9 +91,9 @@ void SpoiledLog::claim(ClaimRequest request) {
   if (!is_dead_) log_->claim(std::move(request));
 }
 
-void SpoiledLog::read(LogShard shard, Sequence from) {
-  if (from.value > 1) ++options_.ahead->continued;
-  if (!is_dead_) log_->read(shard, from);
+void SpoiledLog::read(LogShard shard, ReadFrom from) {
+  if (from.sequence.value > 1) ++options_.ahead->continued;
+  if (!is_dead_) log_->read(shard, std::move(from));
 }
 
 void SpoiledLog::give_back(const ReadChunk& chunk) {
@@ -191,9 +191,9 @@ bool SpoiledLog::poll(LogListener& listener) {
   return log_->poll(*this) || !early.empty();
 }
 
-void SpoiledLog::follow(const std::string& type, ShardId shard) {
+void SpoiledLog::follow(const std::string& type, ShardId shard, ReadFrom from) {
   followed_.erase({type_number(type), shard});
-  log_->follower()->follow(type, shard);
+  log_->follower()->follow(type, shard, std::move(from));
 }
 
 std::optional<Followed> SpoiledLog::take() {

@@ -60,12 +60,13 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
   void die();
 
   void claim(journal::ClaimRequest request) override;
-  void read(journal::LogShard shard, journal::Sequence from) override;
+  void read(journal::LogShard shard, journal::ReadFrom from) override;
   void give_back(const journal::ReadChunk& chunk) override;
   journal::Sequence append(journal::LogShard shard, const journal::RecordBody& body) override;
   void submit() override;
   bool has_capacity() const override { return log_->has_capacity(); }
   std::size_t record_bytes_max() const override { return log_->record_bytes_max(); }
+  std::string bookmark(journal::LogShard shard) const override { return log_->bookmark(shard); }
   std::uint64_t retained_bytes(journal::LogShard shard) const override { return log_->retained_bytes(shard); }
   journal::LogFollower* follower() override { return this; }
   void close(journal::LogShard shard) override { log_->close(shard); }
@@ -94,7 +95,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
   void disk_full(const std::string& message) override { listener_->disk_full(message); }
   void disk_has_space() override { listener_->disk_has_space(); }
 
-  void follow(const std::string& type, ShardId shard) override;
+  void follow(const std::string& type, ShardId shard, journal::ReadFrom from) override;
   void unfollow(journal::LogShard shard) override { log_->follower()->unfollow(shard); }
   void hand_over(journal::LogShard shard) override { log_->follower()->hand_over(shard); }
   void refresh(std::int64_t now_ns) override { log_->follower()->refresh(now_ns); }

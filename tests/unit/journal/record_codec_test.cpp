@@ -80,6 +80,8 @@ TEST(RecordCodecTest, EachKindComesBack) {
   const std::vector<ChangeTime> times{{"N14228", 1'700'000'000'000}, {"N24211", 0}};
   comes_back(ChangeTimes{times});
   comes_back(Watermarks{2, no_watermark, 1'800'000'000'000, 5});
+  comes_back(LightBegin{UINT64_MAX});
+  comes_back(LightEnd{Sequence(1ULL << 50)});
 }
 
 // Two tells: one with every field, and one with a null body.

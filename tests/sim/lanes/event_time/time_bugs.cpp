@@ -32,11 +32,12 @@ class TimeBugs::Log final : public journal::LaneLog {
   }
 
   void claim(journal::ClaimRequest request) override { log_->claim(std::move(request)); }
-  void read(journal::LogShard shard, journal::Sequence from) override { log_->read(shard, from); }
+  void read(journal::LogShard shard, journal::ReadFrom from) override { log_->read(shard, std::move(from)); }
   void give_back(const journal::ReadChunk& chunk) override { log_->give_back(chunk); }
   void submit() override { log_->submit(); }
   bool has_capacity() const override { return log_->has_capacity(); }
   std::size_t record_bytes_max() const override { return log_->record_bytes_max(); }
+  std::string bookmark(journal::LogShard shard) const override { return log_->bookmark(shard); }
   std::uint64_t retained_bytes(journal::LogShard shard) const override { return log_->retained_bytes(shard); }
   journal::LogFollower* follower() override { return log_->follower(); }
   void close(journal::LogShard shard) override { log_->close(shard); }

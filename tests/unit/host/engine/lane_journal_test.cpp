@@ -26,7 +26,7 @@ class RefusingLog final : public journal::LaneLog {
       listener.claim_refused({request.type, request.shard, reason_, "shards/1"});
     return !asked.empty();
   }
-  void read(journal::LogShard, journal::Sequence) override {}
+  void read(journal::LogShard, journal::ReadFrom) override {}
   void give_back(const journal::ReadChunk&) override {}
   journal::Sequence append(journal::LogShard, const journal::RecordBody&) override { return {}; }
   void submit() override {}

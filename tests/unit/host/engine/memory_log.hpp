@@ -147,7 +147,7 @@ class MemoryLog final : public journal::LaneLog {
                                     {0xab, 1}});
     wake_();
   }
-  void read(journal::LogShard shard, journal::Sequence) override {
+  void read(journal::LogShard shard, journal::ReadFrom) override {
     const std::lock_guard lock(journal_.mutex);
     const std::vector<std::string>& records = journal_.logs[shard].records;
     std::span<const std::string> rest = records;

@@ -20,7 +20,7 @@ using Texts = std::vector<std::string>;
 
 struct NotingLog : journal::LaneLog {
   void claim(journal::ClaimRequest) override {}
-  void read(journal::LogShard, journal::Sequence) override {}
+  void read(journal::LogShard, journal::ReadFrom) override {}
   void give_back(const journal::ReadChunk&) override {}
   journal::Sequence append(journal::LogShard, const journal::RecordBody& body) override;
   void submit() override {}

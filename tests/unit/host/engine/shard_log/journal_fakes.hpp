@@ -23,7 +23,7 @@ namespace shoal::engine::journal_parts_test {
 class FakeLog final : public journal::LaneLog {
  public:
   void claim(journal::ClaimRequest) override {}
-  void read(journal::LogShard, journal::Sequence) override {}
+  void read(journal::LogShard, journal::ReadFrom) override {}
   void give_back(const journal::ReadChunk&) override {}
   void submit() override {}
   journal::ShardCommits* shard_commits() override { return commits; }
