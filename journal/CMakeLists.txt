@@ -30,6 +30,6 @@ target_link_libraries(shoal_journal_kafka PRIVATE OpenSSL::SSL)
 # Beside the logs, so that who needs these alone links no database.
 pkg_check_modules(ROCKSDB REQUIRED IMPORTED_TARGET GLOBAL rocksdb)
 shoal_library(shoal_state_store
-  SOURCES store/rocks_disk.cpp store/rocks_options.cpp store/rocks_state_store.cpp
+  SOURCES store/rocks_disk.cpp store/rocks_opening.cpp store/rocks_options.cpp store/rocks_state_store.cpp
   LINKS shoal_journal)
 target_link_libraries(shoal_state_store PRIVATE PkgConfig::ROCKSDB)

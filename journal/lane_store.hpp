@@ -1,6 +1,7 @@
 #pragma once
 // LaneStore is the asynchronous interface through which a lane uses the state store, the local cache of
-// passivated entities' states. No call blocks: StoreThread does the work, and `poll` delivers the results.
+// the shards' logs. No call blocks: StoreThread does the work, and `poll` delivers the results, in the order
+// of their execution. A lane that cannot continue without a value reads it from `state_store` instead.
 //
 //   open ─► StoreOpened ─► write… ─► StatesWritten…
 //                          read   ─► StatesRead
@@ -46,6 +47,8 @@ struct StoreWrite {
   std::vector<ReadState> states;  // at most one for each entity
   StoreMark mark;
   bool drops_earlier = false;  // all that the store has of the shard is deleted first
+  bool drops_rows = false;     // likewise for its rows
+  std::vector<RowWrite> rows{};
 };
 
 struct StoreOpened {
@@ -105,13 +108,18 @@ class LaneStore {
   virtual void open(StoreShard of, std::vector<OwnedEpoch> epochs) = 0;
   virtual void write(StoreWrite write) = 0;
   virtual void read(StoreShard of, std::vector<std::string> entities) = 0;
-  // Continues the scan of the shard for about `bytes`. A new scan starts with the first call, and with the
-  // first call after a scan's end or an `open`.
+  // Continues the scan of the shard's states for about `bytes`. Each call sees all earlier writes. A new scan
+  // starts with the first call, and with the first call after a scan's end or an `open`.
   virtual void walk(StoreShard of, std::size_t bytes) = 0;
   // Another lane may open the shard after StoreClosed. Writes that have not succeeded by then are abandoned.
   virtual void close(StoreShard of) = 0;
   // Drops the shard's data because the lane has found the data inconsistent, and reports StoreFailed.
   virtual void discard(StoreShard of, std::string why) = 0;
+
+  // The store itself, for reads that block. Their results count only if `has_failed` is false afterwards,
+  // because the data of a failed shard is dropped before StoreFailed is delivered.
+  virtual StateStore& state_store() = 0;
+  virtual bool has_failed(const StoreShard& of) = 0;
 
   // Delivers all pending results to the listener, and returns false if there were none.
   virtual bool poll(StoreListener& listener) = 0;

@@ -4,12 +4,16 @@
 #include <rocksdb/convenience.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
+#include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_buffer_manager.h>
 
 #include <algorithm>
 #include <memory>
 #include <vector>
+
+#include "journal/store/store_codec.hpp"
 
 namespace shoal::journal {
 
@@ -23,12 +27,25 @@ constexpr int cache_shard_bits = 4;
 // A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
 constexpr int level_0_files_max = 8;
 constexpr double level_size_ratio = 5;
+// A file is compacted early if it has a long run of deletions, which each scan would have to step over.
+constexpr std::size_t deletion_window_keys = 16'384;
+constexpr std::size_t deletion_window_deletions_max = 16'000;
 
 // RocksDB's info log is disabled, because writing it could fail, and each call returns its own errors.
 class NoLog final : public rocksdb::Logger {
  public:
   using rocksdb::Logger::Logv;
   void Logv(const char*, va_list) override {}
+};
+
+// Lets the filters say whether a file has any rows of an entity.
+class RowPrefix final : public rocksdb::SliceTransform {
+ public:
+  const char* Name() const override { return "shoal.RowPrefix"; }
+  rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
+    return row_prefix_of(key.ToStringView());
+  }
+  bool InDomain(const rocksdb::Slice& key) const override { return !Transform(key).empty(); }
 };
 
 }  // namespace
@@ -44,8 +61,10 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
   rocksdb::Options database;
-  // Lanes read only states that exist, so a filter on the last level would never help.
-  database.optimize_filters_for_hits = true;
+  database.prefix_extractor = std::make_shared<RowPrefix>();
+  database.table_properties_collector_factories.push_back(
+      rocksdb::NewCompactOnDeletionCollectorFactory(deletion_window_keys, deletion_window_deletions_max));
+  database.target_file_size_multiplier = 2;  // so that the open files cover a large store
   database.level_compaction_dynamic_level_bytes = true;
   database.level0_file_num_compaction_trigger = level_0_files_max;
   database.max_bytes_for_level_base = cache_bytes;

@@ -1,10 +1,8 @@
 #include "journal/store/rocks_state_store.hpp"
 
-#include <fcntl.h>
 #include <fmt/core.h>
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -14,8 +12,7 @@
 #include <system_error>
 #include <utility>
 
-#include "journal/store/rocks_disk.hpp"
-#include "journal/store/rocks_options.hpp"
+#include "journal/store/rocks_opening.hpp"
 #include "journal/store/store_codec.hpp"
 
 namespace shoal::journal {
@@ -45,157 +42,6 @@ Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_v
   return copy_of(*state);
 }
 
-// An open instance of the database. Its members are destroyed in reverse order.
-struct Opening {
-  std::shared_ptr<RocksDisk> disk = std::make_shared<RocksDisk>();
-  std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(disk);
-  std::unique_ptr<rocksdb::DB> database;  // null if the database is missing or unreadable
-  rocksdb::Status status;
-  bool is_writable = false;
-
-  bool takes_writes() const { return is_writable && !disk->has_stopped(); }
-  std::vector<LogShard> shards() const {
-    std::vector<LogShard> found;
-    if (database == nullptr) return found;
-    const std::unique_ptr<rocksdb::Iterator> at(database->NewIterator({}));
-    for (at->Seek(slice(mark_key({}))); at->Valid(); at->Next()) {
-      const std::optional<LogShard> shard = shard_of_mark(view(at->key()));
-      if (!shard) break;
-      found.push_back(*shard);
-    }
-    return found;
-  }
-};
-
-struct Found {
-  StoreBeginning beginning = StoreBeginning::as_left;
-  std::string why;
-};
-
-// Checks that an open database is a state store with a known format version.
-Found inspect(rocksdb::DB& database) {
-  std::string value;
-  const rocksdb::Status status = database.Get({}, slice(version_key()), &value);
-  if (!status.ok() && !status.IsNotFound()) return {StoreBeginning::damaged, status.ToString()};
-  if (!status.ok() || !is_version(value)) return {StoreBeginning::damaged, "its format version is unknown"};
-  return {};
-}
-
-// If the CURRENT file is missing, the other files in the directory are not trusted.
-Found inspect(const std::filesystem::path& directory) {
-  std::error_code unseen;
-  if (std::filesystem::exists(directory / "CURRENT", unseen)) return {};
-  const bool is_empty = std::filesystem::is_empty(directory, unseen) || unseen;
-  if (is_empty) return {StoreBeginning::made, "it did not exist"};
-  return {StoreBeginning::damaged, "some of its files are missing"};
-}
-
-Opening open_to_write(const StoreOptions& options) {
-  Opening opening;
-  rocksdb::DB* database = nullptr;
-  opening.status = rocksdb::DB::Open(database_options(options.cache_bytes, opening.env.get()),
-                                     options.directory, &database);
-  opening.database.reset(database);
-  opening.is_writable = true;
-  return opening;
-}
-
-// Deletes table files that were being written when a write failed. They are unreferenced and waste space.
-void delete_remains(const StoreOptions& options, Opening& opening) {
-  rocksdb::FileLock* lock = nullptr;
-  if (!opening.env->LockFile(options.directory + "/LOCK", &lock).ok()) return;
-  std::vector<rocksdb::LiveFileMetaData> tables;
-  opening.database->GetLiveFilesMetaData(&tables);
-  std::error_code failed;
-  for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
-       entry.increment(failed)) {
-    const std::string name = "/" + entry->path().filename().string();
-    const auto is_it = [&name](const auto& table) { return table.name == name; };
-    std::error_code stays;
-    if (name.ends_with(".sst") && std::ranges::none_of(tables, is_it))
-      std::filesystem::remove(entry->path(), stays);
-  }
-  opening.env->UnlockFile(lock);
-}
-
-// Opens the database read-only, in the state that it had when a write failed.
-Opening open_to_read(const StoreOptions& options) {
-  Opening opening;
-  rocksdb::DB* database = nullptr;
-  opening.status = rocksdb::DB::OpenForReadOnly(database_options(options.cache_bytes, opening.env.get()),
-                                                options.directory, &database);
-  opening.database.reset(database);
-  if (database != nullptr && inspect(*database).beginning != StoreBeginning::as_left)
-    opening.database.reset();
-  if (opening.database != nullptr) delete_remains(options, opening);
-  return opening;
-}
-
-struct Begun {
-  Opening opening;
-  Found found;
-  std::string refused;  // why it is read-only; empty if it is writable
-};
-
-// Closes the instance whose write failed, and then reopens the database read-only.
-Begun read_only(const StoreOptions& options, Opening refused, Found found) {
-  std::string why = refused.disk->why();
-  refused.database.reset();
-  return {open_to_read(options), std::move(found), std::move(why)};
-}
-
-// Opens the existing database, or recreates it.
-Result<Begun> begin(const StoreOptions& options) {
-  Found found = inspect(std::filesystem::path(options.directory));
-  if (found.beginning == StoreBeginning::as_left) {
-    Opening opening = open_to_write(options);
-    if (opening.disk->has_stopped()) return read_only(options, std::move(opening), {});
-    found = opening.status.ok() ? inspect(*opening.database)
-                                : Found{StoreBeginning::damaged, opening.status.ToString()};
-    if (found.beginning == StoreBeginning::as_left) return Begun{std::move(opening), {}, {}};
-  }
-  // DestroyDB takes the database's lock first, so a database that another process has open is left intact.
-  Opening destroying;
-  destroying.status =
-      rocksdb::DestroyDB(options.directory, database_options(options.cache_bytes, destroying.env.get()));
-  if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
-  if (!destroying.status.ok()) {
-    return error(ErrorCode::already_exists,
-                 "the state store in {} cannot be recreated: {}: stop the process that has it open, or else "
-                 "remove the directory, which is only a cache",
-                 options.directory, destroying.status.ToString());
-  }
-  Opening opening = open_to_write(options);
-  if (opening.status.ok())
-    opening.status = opening.database->Put({}, slice(version_key()), slice(version_value()));
-  if (opening.disk->has_stopped()) return read_only(options, std::move(opening), std::move(found));
-  if (!opening.status.ok()) {
-    return error(ErrorCode::failed,
-                 "the state store in {} cannot be created: {}: check the directory and its disk",
-                 options.directory, opening.status.ToString());
-  }
-  return Begun{std::move(opening), std::move(found), {}};
-}
-
-// Whether the disk has room to open the database, which may write a second copy of its write-ahead logs.
-bool has_capacity(const StoreOptions& options) {
-  std::uintmax_t bytes = options.cache_bytes / 8;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
-       entry.increment(failed)) {
-    std::error_code gone;
-    const std::uintmax_t size = entry->path().extension() == ".log" ? entry->file_size(gone) : 0;
-    if (!gone) bytes += size;
-  }
-  const std::string name = options.directory + "/room";
-  const int fd = ::open(name.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return false;
-  const bool has_capacity = ::posix_fallocate(fd, 0, static_cast<off_t>(bytes)) == 0;
-  ::close(fd);
-  ::unlink(name.c_str());
-  return has_capacity;
-}
-
 // After a failed write, the database is reopened: read-only while the disk is full, and writable as soon as
 // there is space.
 class RocksStateStore final : public StateStore {
@@ -207,35 +53,43 @@ class RocksStateStore final : public StateStore {
 
   Result<std::optional<StoreMark>> mark(LogShard shard) override {
     return reading([&](rocksdb::DB* database) -> Result<std::optional<StoreMark>> {
-      if (is_hidden(shard) || database == nullptr) return std::optional<StoreMark>();
-      // From now on, the shard's owner knows what the store contains.
-      know(shard, Known::as_stored);
+      if (condition_of(shard) != Condition::as_stored || database == nullptr)
+        return std::optional<StoreMark>();
       std::string value;
       const rocksdb::Status status = database->Get({}, slice(mark_key(shard)), &value);
       if (status.IsNotFound()) return std::optional<StoreMark>();
       if (!status.ok()) return failed_to("read the mark of", shard, status);
       const auto mark = mark_of(shard, value);
       if (!mark) return damaged("mark", shard);
+      const std::lock_guard lock(known_mutex_);
+      known_.try_emplace(shard, Known{Condition::as_stored, std::move(value)});
       return mark;
     });
   }
 
-  Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) override {
+  Result<void> write(LogShard shard, const StoreBatch& changes, const StoreMark& mark) override {
     if (!takes_writes()) reopen();
     const std::shared_lock lock(mutex_);
-    SHOAL_TRYV(check(shard));
+    SHOAL_TRY(is_visible, check(shard));
     if (!opening_.takes_writes()) return cannot_write();
+    std::string value = mark_value(shard, mark);
     rocksdb::WriteBatch batch;
     rocksdb::Status status;
-    if (is_hidden(shard)) status = forget(shard, batch);
-    if (status.ok()) status = batch.Put(slice(mark_key(shard)), slice(mark_value(shard, mark)));
-    if (status.ok()) status = add(shard, states, batch);
+    if (!is_visible) status = forget(shard, batch);
+    if (status.ok() && changes.drops_rows) status = delete_prefix(rows_begin(shard), batch);
+    if (status.ok()) status = batch.Put(mark_key(shard), value);
+    if (status.ok()) status = add(shard, changes.rows, batch);
+    if (status.ok()) status = add(shard, changes.states, batch);
     rocksdb::WriteOptions sorted;
     sorted.memtable_insert_hint_per_batch = true;
     if (status.ok()) status = opening_.database->Write(sorted, &batch);
-    if (opening_.disk->has_stopped()) return cannot_write();
+    const std::lock_guard known_lock(known_mutex_);
+    if (opening_.disk->has_stopped()) {
+      known_[shard].unconfirmed_mark = std::move(value);
+      return cannot_write();
+    }
     if (!status.ok()) return failed_to("write", shard, status);
-    know(shard, Known::as_stored);
+    known_[shard] = {Condition::as_stored, std::move(value)};
     return success();
   }
 
@@ -244,6 +98,38 @@ class RocksStateStore final : public StateStore {
     std::vector<std::string> keys;
     for (const std::string_view entity : entities) keys.push_back(state_key(shard, entity));
     return reading([&](rocksdb::DB* database) { return read(database, shard, keys); });
+  }
+
+  bool may_have(LogShard shard, std::string_view entity) override {
+    const std::shared_lock lock(mutex_, std::try_to_lock);
+    if (!lock || opening_.disk->has_stopped()) return true;
+    const Condition condition = condition_of(shard);
+    if (condition != Condition::as_stored || opening_.database == nullptr)
+      return condition == Condition::lost;
+    std::string unused;
+    return opening_.database->KeyMayExist({}, state_key(shard, entity), &unused);
+  }
+
+  Result<std::optional<std::string>> read_row(LogShard shard, std::string_view row) override {
+    const std::string key = rows_begin(shard).append(row);
+    return reading([&](rocksdb::DB* database) -> Result<std::optional<std::string>> {
+      SHOAL_TRY(is_visible, check(shard));
+      if (!is_visible) return std::optional<std::string>();
+      rocksdb::PinnableSlice value;
+      const rocksdb::Status status = database->Get({}, database->DefaultColumnFamily(), key, &value);
+      if (status.IsNotFound()) return std::optional<std::string>();
+      if (!status.ok()) return failed_to("read a row of", shard, status);
+      const auto bytes = row_of(key, view(value));
+      if (!bytes) return damaged("row", shard);
+      return std::optional<std::string>(*bytes);
+    });
+  }
+
+  Result<ScannedRows> scan_rows(LogShard shard, const RowScan& scan) override {
+    return reading([&](rocksdb::DB* database) -> Result<ScannedRows> {
+      SHOAL_TRY(is_visible, check(shard));
+      return is_visible ? scan_rows(*database, shard, scan) : ScannedRows{};
+    });
   }
 
   std::unique_ptr<StoreWalk> walk_from(LogShard shard, std::uint32_t tag) override {
@@ -259,11 +145,11 @@ class RocksStateStore final : public StateStore {
       if (status.ok()) status = opening_.database->Write({}, &batch);
       if (!opening_.disk->has_stopped()) {
         if (!status.ok()) return failed_to("drop", shard, status);
-        know(shard, Known::as_stored);
+        know(shard, Condition::as_stored);
         return success();
       }
     }
-    know(shard, Known::hidden);
+    know(shard, Condition::hidden);
     return success();
   }
 
@@ -277,12 +163,17 @@ class RocksStateStore final : public StateStore {
  private:
   // How a shard's stored states relate to what its owner expects. `hidden`: the shard was dropped but is
   // still on disk. `lost`: the states are gone, and the owner does not know that yet.
-  enum class Known : std::uint8_t { as_stored, hidden, lost };
+  enum class Condition : std::uint8_t { as_stored, hidden, lost };
+  struct Known {
+    Condition condition = Condition::as_stored;
+    std::string mark{};              // the encoded mark that the database must have; empty for none
+    std::string unconfirmed_mark{};  // that of a failed write, which may have reached the disk anyway
+  };
 
   class Walk final : public StoreWalk {
    public:
     Walk(RocksStateStore& store, LogShard shard, std::uint32_t tag)
-        : store_(store), shard_(shard), from_(states_from(shard, tag)), end_(states_end(shard)) {
+        : store_(store), shard_(shard), from_(states_from(shard, tag)), end_(end_of(states_begin(shard))) {
       const std::lock_guard lock(store_.known_mutex_);
       store_.walks_.push_back(this);
     }
@@ -306,10 +197,10 @@ class RocksStateStore final : public StateStore {
 
    private:
     Result<std::optional<ReadState>> advance(rocksdb::DB* database) {
-      SHOAL_TRYV(store_.check(shard_));
-      if (database == nullptr || store_.is_hidden(shard_)) return std::optional<ReadState>();
+      SHOAL_TRY(is_visible, store_.check(shard_));
+      if (!is_visible) return std::optional<ReadState>();
       if (at_ == nullptr) {
-        rocksdb::ReadOptions options;
+        rocksdb::ReadOptions options = in_total_order();
         options.iterate_upper_bound = &end_slice_;
         options.fill_cache = false;  // a scan must not evict hot blocks
         at_.reset(database->NewIterator(options));
@@ -351,9 +242,9 @@ class RocksStateStore final : public StateStore {
 
   Result<std::vector<std::optional<ReadState>>> read(rocksdb::DB* database, LogShard shard,
                                                      const std::vector<std::string>& keys) const {
-    SHOAL_TRYV(check(shard));
+    SHOAL_TRY(is_visible, check(shard));
     std::vector<std::optional<ReadState>> states(keys.size());
-    if (database == nullptr || is_hidden(shard)) return states;
+    if (!is_visible) return states;
     const std::vector<rocksdb::Slice> slices(keys.begin(), keys.end());
     std::vector<rocksdb::PinnableSlice> values(keys.size());
     std::vector<rocksdb::Status> statuses(keys.size());
@@ -366,6 +257,43 @@ class RocksStateStore final : public StateStore {
       states[i] = std::move(state);
     }
     return states;
+  }
+
+  static Result<ScannedRows> scan_rows(rocksdb::DB& database, LogShard shard, const RowScan& scan) {
+    const std::string prefix = rows_begin(shard);
+    const std::string from = prefix + scan.from;
+    const std::string to = prefix + scan.to;
+    const rocksdb::Slice lower(from);
+    const rocksdb::Slice upper(to);
+    rocksdb::ReadOptions options;
+    options.total_order_seek = row_prefix_of(from).empty() || row_prefix_of(from) != row_prefix_of(to);
+    options.fill_cache = !options.total_order_seek;  // a scan of many entities must not evict hot blocks
+    options.iterate_lower_bound = &lower;
+    options.iterate_upper_bound = &upper;
+    const std::unique_ptr<rocksdb::Iterator> at(database.NewIterator(options));
+    scan.is_descending ? at->SeekForPrev(upper) : at->Seek(lower);
+    ScannedRows found;
+    for (std::size_t bytes = 0; at->Valid(); scan.is_descending ? at->Prev() : at->Next()) {
+      const auto value = row_of(view(at->key()), view(at->value()));
+      if (!value) return damaged("row", shard);
+      found.rows.push_back({std::string(view(at->key()).substr(prefix.size())), std::string(*value)});
+      bytes += found.rows.back().key.size() + value->size();
+      found.is_end = found.rows.size() < scan.count_max && bytes < scan.bytes_max;
+      if (!found.is_end) break;
+    }
+    if (!at->status().ok()) return failed_to("scan the rows of", shard, at->status());
+    return found;
+  }
+
+  static rocksdb::Status add(LogShard shard, std::span<const RowWrite> rows, rocksdb::WriteBatch& batch) {
+    std::string key = rows_begin(shard);
+    const std::size_t prefix_bytes = key.size();
+    rocksdb::Status status;
+    for (auto row = rows.begin(); status.ok() && row != rows.end(); ++row) {
+      key.replace(prefix_bytes, std::string::npos, row->key);
+      status = row->value ? batch.Put(key, row_value(key, *row->value)) : batch.Delete(key);
+    }
+    return status;
   }
 
   // Adds the states in tag order, so that each insertion into the memtable begins near the previous one.
@@ -384,9 +312,13 @@ class RocksStateStore final : public StateStore {
     return status;
   }
 
+  static rocksdb::Status delete_prefix(const std::string& prefix, rocksdb::WriteBatch& batch) {
+    return batch.DeleteRange(prefix, end_of(prefix));
+  }
   static rocksdb::Status forget(LogShard shard, rocksdb::WriteBatch& batch) {
-    rocksdb::Status status = batch.Delete(slice(mark_key(shard)));
-    if (status.ok()) status = batch.DeleteRange(slice(states_begin(shard)), slice(states_end(shard)));
+    rocksdb::Status status = batch.Delete(mark_key(shard));
+    if (status.ok()) status = delete_prefix(rows_begin(shard), batch);
+    if (status.ok()) status = delete_prefix(states_begin(shard), batch);
     return status;
   }
 
@@ -407,21 +339,27 @@ class RocksStateStore final : public StateStore {
     if (opening_.disk->has_stopped()) refused_ = opening_.disk->why();
     const std::lock_guard known_lock(known_mutex_);
     for (Walk* walk : walks_) walk->release();
-    const bool had_states = opening_.database != nullptr;
     opening_.database.reset();
     if (may_write) {
-      auto begun = begin(options_);
-      if (begun) {
-        opening_ = std::move(begun.value().opening);
-        refused_ = std::move(begun.value().refused);
-        if (had_states && begun.value().found.beginning != StoreBeginning::as_left) {
-          for (auto& [shard, known] : known_) known = Known::lost;
-        }
-        return;
-      }
-      refused_ = begun.error().message;
+      auto begun = open_database(options_);
+      refused_ = begun ? std::move(begun.value().refused) : begun.error().message;
+      if (begun) opening_ = std::move(begun.value().opening);
+      if (begun) return find_losses();
     }
     opening_ = open_to_read(options_);
+    find_losses();
+  }
+
+  // A reopened database may be a new one, or lack the end of its write-ahead log. A checkpoint would make
+  // such a loss permanent. Requires: both mutexes are held.
+  void find_losses() {
+    for (auto& [shard, known] : known_) {
+      if (known.condition != Condition::as_stored || known.mark.empty()) continue;
+      std::string mark;
+      const bool is_found =
+          opening_.database != nullptr && opening_.database->Get({}, mark_key(shard), &mark).ok();
+      if (!is_found || (mark != known.mark && mark != known.unconfirmed_mark)) known = {Condition::lost};
+    }
   }
 
   Error cannot_write() const {
@@ -429,19 +367,21 @@ class RocksStateStore final : public StateStore {
     return error(ErrorCode::failed, "the state store in {} cannot be written: {}", options_.directory, why);
   }
 
-  void know(LogShard shard, Known known) {
+  void know(LogShard shard, Condition condition) {
     const std::lock_guard lock(known_mutex_);
-    known_[shard] = known;
+    known_[shard] = {condition};
   }
-  bool is(LogShard shard, Known known) const {
+  Condition condition_of(LogShard shard) const {
     const std::lock_guard lock(known_mutex_);
     const auto found = known_.find(shard);
-    return found != known_.end() && found->second == known;
+    return found == known_.end() ? Condition::as_stored : found->second.condition;
   }
-  bool is_hidden(LogShard shard) const { return is(shard, Known::hidden); }
-  Result<void> check(LogShard shard) const {
-    if (!is(shard, Known::lost)) return success();
-    return error(ErrorCode::refused, "the state store lost {} when it was recreated", name_of(shard));
+  // Returns false if whatever the disk has of the shard must be ignored. Requires: `mutex_` is held.
+  Result<bool> check(LogShard shard) const {
+    const Condition condition = condition_of(shard);
+    if (condition == Condition::lost)
+      return error(ErrorCode::refused, "the state store lost {} when it was reopened", name_of(shard));
+    return condition == Condition::as_stored && opening_.database != nullptr;
   }
 
   std::uint64_t number(const std::string& property) const {
@@ -470,7 +410,7 @@ Result<OpenedStore> open_rocks_state_store(const StoreOptions& options) {
                  "the state store in {} cannot be created: {}: check the directory and its disk",
                  options.directory, made.message());
   }
-  SHOAL_TRY(begun, begin(options));
+  SHOAL_TRY(begun, open_database(options));
   const Found found = begun.found;
   std::vector<LogShard> shards = begun.opening.shards();
   return OpenedStore{std::make_unique<RocksStateStore>(options, std::move(begun)), found.beginning,

@@ -1,5 +1,5 @@
 #pragma once
-// This file implements StateStore, the local cache of passivated entities' states, in RocksDB. One database
+// This file implements StateStore, the local cache of the shards' logs, in RocksDB. One database
 // holds all durable shards of a host. ../FORMAT.md specifies the keys and values.
 //
 // Bounds: the block cache and the memtables share `cache_bytes`, and at most 256 files are open. RocksDB runs

@@ -12,11 +12,12 @@ namespace {
 
 constexpr char format_prefix = 'f';
 constexpr char mark_prefix = 'm';
+constexpr char row_prefix = 'r';
 constexpr char state_prefix = 's';
 constexpr std::size_t shard_bytes = 8;
 constexpr std::size_t tag_bytes = 4;
 constexpr std::size_t crc_bytes = sizeof(std::uint32_t);
-constexpr std::uint64_t store_version = 2;
+constexpr std::uint64_t store_version = 3;
 
 // Numbers in keys are big-endian, so that keys sort in numeric order.
 void put_ordered(std::string& key, std::uint32_t number) {
@@ -56,26 +57,59 @@ std::optional<FieldReader> fields_of(std::string_view key, std::string_view valu
   return FieldReader(fields);
 }
 
+template <class Sink>
+void put_resume_point(Sink& sink, const ResumePoint& point) {
+  sink.put(point.begin.value);
+  sink.put(point.settings);
+  put_text(sink, point.bookmark);
+  sink.put(point.log.checkpoint_bytes);
+  sink.put(point.log.earlier_bytes);
+  sink.put(point.log.new_bytes);
+  sink.put(point.log.repeated_bytes);
+  sink.put(point.log.state_version);
+  sink.put(point.log.earlier_state_version);
+  sink.put(point.log.is_checkpointing ? 1U : 0U);
+}
+
+ResumePoint read_resume_point(FieldReader& fields) {
+  ResumePoint point;
+  point.begin = Sequence(fields.number());
+  point.settings = fields.number();
+  point.bookmark = fields.text();
+  point.log.checkpoint_bytes = fields.number();
+  point.log.earlier_bytes = fields.number();
+  point.log.new_bytes = fields.number();
+  point.log.repeated_bytes = fields.number();
+  point.log.state_version = fields.number_of<std::uint32_t>();
+  point.log.earlier_state_version = fields.number_of<std::uint32_t>();
+  point.log.is_checkpointing = fields.number() != 0;
+  return point;
+}
+
 }  // namespace
 
 std::string version_key() { return {format_prefix}; }
 std::string mark_key(LogShard shard) { return key_of(mark_prefix, shard); }
 std::string states_begin(LogShard shard) { return key_of(state_prefix, shard); }
+std::string rows_begin(LogShard shard) { return key_of(row_prefix, shard); }
+
+std::string_view row_prefix_of(std::string_view key) {
+  constexpr std::size_t bytes = 1 + shard_bytes + row_prefix_bytes;
+  return key.size() >= bytes && key.front() == row_prefix ? key.substr(0, bytes) : std::string_view();
+}
 
 std::optional<LogShard> shard_of_mark(std::string_view key) {
   if (key.size() != 1 + shard_bytes || key.front() != mark_prefix) return std::nullopt;
   return LogShard{TypeNumber(ordered_at(key, 1)), ShardId(ordered_at(key, 1 + shard_bytes / 2))};
 }
 
-// Returns the first key after all keys with the shard's prefix, by incrementing the prefix with carry. The
-// kind byte absorbs the last carry.
-std::string states_end(LogShard shard) {
-  std::string key = states_begin(shard);
-  for (auto at = key.rbegin(); at != key.rend(); ++at) {
+// Increments the prefix with carry. The kind byte absorbs the last carry.
+std::string end_of(std::string prefix) {
+  for (auto at = prefix.rbegin(); at != prefix.rend(); ++at) {
     *at = static_cast<char>(static_cast<unsigned char>(*at) + 1);
     if (*at != '\0') break;
   }
-  return key;
+  return prefix;
 }
 
 std::string states_from(LogShard shard, std::uint32_t tag) {
@@ -103,6 +137,15 @@ std::string mark_value(LogShard shard, const StoreMark& mark) {
     sink.put(mark.committed.value);
     sink.put(mark.checkpoint_begin.value);
     sink.put(mark.checkpoint_end.value);
+    put_resume_point(sink, mark.resume);
+    sink.put(mark.state_count);
+    sink.put(mark.row_counts.size());
+    for (const RowCount& rows : mark.row_counts) {
+      sink.put(static_cast<std::uint8_t>(rows.table));
+      sink.put(rows.collection ? 1U : 0U);
+      if (rows.collection) put_text(sink, *rows.collection);
+      sink.put(rows.count);
+    }
   });
 }
 
@@ -112,6 +155,10 @@ std::string state_value(std::string_view key, const StoredState& state) {
     sink.put(state.version);
     sink.put_bytes(state.bytes);
   });
+}
+
+std::string row_value(std::string_view key, std::string_view bytes) {
+  return value_of(key, [&](auto& sink) { sink.put_bytes(bytes); });
 }
 
 bool is_version(std::string_view value) {
@@ -128,6 +175,14 @@ std::optional<StoreMark> mark_of(LogShard shard, std::string_view value) {
   mark.committed = Sequence(fields->number());
   mark.checkpoint_begin = Sequence(fields->number());
   mark.checkpoint_end = Sequence(fields->number());
+  mark.resume = read_resume_point(*fields);
+  mark.state_count = fields->number();
+  mark.row_counts.resize(fields->count());
+  for (RowCount& rows : mark.row_counts) {
+    rows.table = static_cast<char>(fields->number_of<std::uint8_t>());
+    if (fields->number() != 0) rows.collection = fields->text();
+    rows.count = fields->number();
+  }
   if (!fields->ok() || !fields->at_end()) return std::nullopt;
   return mark;
 }
@@ -142,6 +197,11 @@ std::optional<StoredState> state_of(std::string_view key, std::string_view value
   if (!fields->ok()) return std::nullopt;
   state.bytes = fields->rest();
   return state;
+}
+
+std::optional<std::string_view> row_of(std::string_view key, std::string_view value) {
+  const auto fields = fields_of(key, value);
+  return fields ? std::optional(fields->rest()) : std::nullopt;
 }
 
 }  // namespace shoal::journal

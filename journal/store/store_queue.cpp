@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -136,7 +137,10 @@ bool StoreQueue::done(Command& command) {
 
 void StoreQueue::do_open(const Open& command) {
   const LogShard shard = command.of.shard;
-  failed_.erase(shard);
+  {
+    const std::lock_guard lock(mutex_);
+    failed_.erase(shard);
+  }
   walks_.erase(shard);
   if (sweeper_ != nullptr) sweeper_->opened(shard);
   const auto mark = store_.mark(shard);
@@ -166,7 +170,8 @@ bool StoreQueue::do_write(const StoreWrite& command) {
   std::vector<StoredState> states;
   states.reserve(command.states.size());
   for (const ReadState& state : command.states) states.push_back(state.view());
-  const auto written = store_.write(command.of.shard, states, command.mark);
+  const auto written =
+      store_.write(command.of.shard, {states, command.rows, command.drops_rows}, command.mark);
   if (!written && written.error().code == ErrorCode::refused) {
     fail(command.of, written.error());
     return true;
@@ -180,20 +185,22 @@ bool StoreQueue::do_write(const StoreWrite& command) {
   return true;
 }
 
+// Each step has an iterator of its own, because an iterator keeps the database from deleting obsolete files.
 void StoreQueue::do_walk(const Walk& command) {
   if (has_failed(command.of)) return;
-  std::unique_ptr<StoreWalk>& walk = walks_[command.of.shard];
-  if (walk == nullptr) walk = store_.walk(command.of.shard);
+  std::uint32_t& tag = walks_[command.of.shard];
+  const std::unique_ptr<StoreWalk> walk = store_.walk_from(command.of.shard, tag);
   StatesWalked walked{command.of, {}, false};
-  for (std::size_t bytes = 0; bytes < command.bytes && !walked.is_end;) {
+  for (std::size_t bytes = 0;;) {
     auto next = walk->next();
     if (!next) return fail(command.of, next.error());
-    if (next.value()) {
-      bytes += walked_bytes_beside + next.value()->entity.size() + next.value()->bytes.size();
-      walked.states.push_back(std::move(*next.value()));
-    } else {
-      walked.is_end = true;
-    }
+    walked.is_end = !next.value();
+    if (walked.is_end) break;
+    ReadState& state = *next.value();
+    const std::uint32_t last_tag = std::exchange(tag, tag_of(state.entity));
+    if (bytes >= std::max<std::size_t>(command.bytes, 1) && tag != last_tag) break;
+    bytes += walked_bytes_beside + state.entity.size() + state.bytes.size();
+    walked.states.push_back(std::move(state));
   }
   if (walked.is_end) walks_.erase(command.of.shard);
   report(std::move(walked));
@@ -214,7 +221,8 @@ void StoreQueue::do_read(const Read& command) {
   report(std::move(states));
 }
 
-bool StoreQueue::has_failed(const StoreShard& of) const {
+bool StoreQueue::has_failed(const StoreShard& of) {
+  const std::lock_guard lock(mutex_);
   const auto found = failed_.find(of.shard);
   return found != failed_.end() && found->second >= of.ownership;
 }
@@ -223,7 +231,10 @@ bool StoreQueue::has_failed(const StoreShard& of) const {
 // appear valid later, so the drop is retried when the shard is next opened.
 void StoreQueue::fail(const StoreShard& of, const Error& why) {
   walks_.erase(of.shard);
-  failed_[of.shard] = of.ownership;
+  {
+    const std::lock_guard lock(mutex_);
+    failed_[of.shard] = of.ownership;
+  }
   std::string message = why.message;
   const auto dropped = store_.drop(of.shard);
   if (!dropped && dropped.error().message != message) message += "; " + dropped.error().message;

@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <memory>
 #include <mutex>
 #include <string>
 #include <unordered_map>
@@ -40,6 +39,8 @@ class StoreQueue : public LaneStore {
   void walk(StoreShard of, std::size_t bytes) override;
   void close(StoreShard of) override;
   void discard(StoreShard of, std::string why) override;
+  StateStore& state_store() override { return store_; }
+  bool has_failed(const StoreShard& of) override;
   bool poll(StoreListener& listener) override;
 
   // Executes all reads and one other command. Returns false if there was nothing to do, or if a write failed
@@ -102,7 +103,6 @@ class StoreQueue : public LaneStore {
   void do_walk(const Walk& command);
   void do_read(const Read& command);
   void fail(const StoreShard& of, const Error& why);
-  bool has_failed(const StoreShard& of) const;
 
   StateStore& store_;
   const std::function<void()> wake_;
@@ -113,14 +113,14 @@ class StoreQueue : public LaneStore {
   std::deque<Command> commands_;
   std::deque<Read> reads_;
   std::vector<Outcome> outcomes_;
+  // For each shard that has failed, the StoreShard::ownership in which it failed.
+  std::unordered_map<LogShard, std::uint64_t> failed_;
 
   // [store]
   std::deque<Command> to_do_;
   std::deque<Read> to_read_;
-  bool is_stuck_ = false;  // the last write failed
-  std::unordered_map<LogShard, std::unique_ptr<StoreWalk>> walks_;
-  // For each shard that has failed, the StoreShard::ownership in which it failed.
-  std::unordered_map<LogShard, std::uint64_t> failed_;
+  bool is_stuck_ = false;                              // the last write failed
+  std::unordered_map<LogShard, std::uint32_t> walks_;  // the tag at which each scan continues
 };
 
 }  // namespace shoal::journal
