@@ -317,6 +317,7 @@ Result<void> Host::make_lanes() {
     options.held_bytes_max = std::min(options.held_bytes_max, budget_.held_bytes());
     options.store_backlog_bytes_max =
         std::min(options.store_backlog_bytes_max, budget_.unwritten_bytes() / 2);
+    options.stored_id_bytes_max = budget_.stored_id_bytes();
     options.recovered_backlog_bytes_max = budget_.unwritten_bytes() - options.store_backlog_bytes_max;
     options.input_horizon_ms = 0;
     options.hosts = hosts;
@@ -329,8 +330,8 @@ Result<void> Host::make_lanes() {
   }
   lanes_ = std::make_unique<engine::LaneGroup>(
       std::move(made),
-      [this, rows = std::make_shared<engine::RowBudget>(budget_.row_bytes(), budget_.row_overdraft_bytes())](
-          const modules::EntityType& type) {
+      [this,
+       rows = std::make_shared<engine::RowBudget>(budget_.row_bytes())](const modules::EntityType& type) {
         const auto config = current_.get();
         auto policy = control::type_policy(*config, type);
         if (!policy) return policy;

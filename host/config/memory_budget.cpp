@@ -26,6 +26,7 @@ constexpr std::uint64_t append_percent = 2;
 constexpr std::uint64_t held_percent = 4;
 constexpr std::uint64_t read_percent = 8;
 constexpr std::uint64_t unwritten_percent = 8;
+constexpr std::uint64_t stored_id_percent = 2;
 constexpr std::uint64_t producer_percent = 8;
 constexpr std::uint64_t store_cache_percent = 8;
 constexpr std::uint64_t request_window_percent = 8;
@@ -119,6 +120,7 @@ std::size_t MemoryBudget::append_bytes() const { return share(append_percent) / 
 std::size_t MemoryBudget::held_bytes() const { return share(held_percent) / lanes_; }
 std::size_t MemoryBudget::read_bytes() const { return share(read_percent) / lanes_; }
 std::size_t MemoryBudget::unwritten_bytes() const { return share(unwritten_percent) / lanes_; }
+std::size_t MemoryBudget::stored_id_bytes() const { return share(stored_id_percent) / lanes_; }
 
 // The ordinary producer leaves half of its share to transactions. Its queue cannot shrink, and any
 // durable type may get exactly-once output later.

@@ -36,6 +36,8 @@ class MemoryBudget {
   std::size_t held_bytes() const;
   std::size_t read_bytes() const;
   std::size_t unwritten_bytes() const;
+  // For each lane: the sets that tell without a read which entities have stored states.
+  std::size_t stored_id_bytes() const;
   // For each lane: the outputs that wait for the commit of a Kafka transaction.
   std::size_t uncommitted_bytes() const;
   // For the host: the queue of the sinks' producer, and the state store's cache.
@@ -43,8 +45,6 @@ class MemoryBudget {
   std::size_t store_cache_bytes() const;
   // For the host: rows and reminders. Their percentage applies to the whole limit.
   std::uint64_t row_bytes() const { return limit_bytes_ / 100 * row_percent_; }
-  // For the host: by how much the rows of timed types may exceed that.
-  std::uint64_t row_overdraft_bytes() const { return (limit_bytes_ - row_bytes()) / 4; }
   // For each type: the window that deduplicates requests.
   std::size_t request_window_bytes(const EntityType& type) const;
 

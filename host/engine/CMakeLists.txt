@@ -25,6 +25,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     entities/durability/entity_snapshots.cpp
     entities/durability/expiry.cpp
     entities/durability/feed_loader.cpp
+    entities/durability/light_checkpoint.cpp
     entities/durability/recovery.cpp
     entities/edits/edit_draft.cpp
     entities/edits/entity_edits.cpp
@@ -110,6 +111,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     outputs/remote_router.cpp
     outputs/retained_outputs.cpp
     outputs/store_backlog.cpp
+    outputs/write_back.cpp
     partitions/handover.cpp
     partitions/lane_partition.cpp
     partitions/offsets_to_commit.cpp
@@ -163,7 +165,11 @@ shoal_library(shoal_engine PRECOMPILED lanes
     shard_tables/remembered.cpp
     shard_tables/reminders.cpp
     shard_tables/request_window.cpp
+    shard_tables/row_tree.cpp
+    shard_tables/row_write_back.cpp
     shard_tables/rows.cpp
+    shard_tables/store_reader.cpp
+    shard_tables/stored_times.cpp
     shard_tables/source_positions.cpp
     shard_tables/tell_arrivals.cpp
     shard_tables/tell_queue.cpp

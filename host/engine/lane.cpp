@@ -88,6 +88,7 @@ bool Lane::run_once() {
     sources_.limit_prefetch();
     catch_up_checkpoints(ctx_, outflow_.backlog());
   }
+  if (write_back_.run()) was_idle_ = false;
   if (run_parts(RoundStage::after_round, has_spun || !was_idle_)) was_idle_ = false;
   if (ctx_.options.clock.now() >= tick_due_) tick();
   return true;
@@ -177,6 +178,7 @@ void Lane::tick() {
   outflow_.outputs().retry_refused();
   due_.passivate_idle();
   tick_parts(TickStage::before_writes);
+  write_back_.tick();
   outflow_.backlog().write();
   write_checkpoints(ctx_, outflow_.backlog());
   if (remote_ != nullptr) remote_->tick();

@@ -25,6 +25,7 @@
 #include "host/engine/inputs/forward_run.hpp"
 #include "host/engine/inputs/ready_run.hpp"
 #include "host/engine/messages/message.hpp"
+#include "host/engine/outputs/write_back.hpp"
 #include "host/engine/shards/closing_shards.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -231,6 +232,7 @@ class Lane {
   // Each component depends only on the members declared before it.
   LaneContext ctx_;
   Outflow outflow_{ctx_};
+  WriteBack write_back_{ctx_, outflow_.backlog()};
   RemoteRouter* const remote_ = outflow_.messages().remote();  // null without a cluster
   LaneSources sources_{ctx_};
   RecordRun records_{ctx_, outflow_, sources_};

@@ -83,10 +83,6 @@ struct LaneContext {
   void set_outputs(const OutputTable& next);
   // Creates the journal of a shard of a durable type.
   std::unique_ptr<ShardJournal> make_journal(const LaneType& type, ShardId shard);
-  // How many log records that wait for the state store can be replayed in one time slice.
-  std::size_t deferred_records_max() const {
-    return 1 + static_cast<std::size_t>(options.replay_slice / std::chrono::nanoseconds(500));
-  }
 
   const LaneOptions options;
   OutputTable table;  // the current outputs

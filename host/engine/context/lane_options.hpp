@@ -102,6 +102,8 @@ struct LaneOptions : OutputTable {
   std::size_t store_backlog_bytes_max = 64 * 1024 * 1024;
   // Replays pause when this much recovered state waits for a working state store.
   std::size_t recovered_backlog_bytes_max = 64 * 1024 * 1024;
+  // Shards remember which entities have stored states while that takes less memory than this.
+  std::size_t stored_id_bytes_max = 64 * 1024 * 1024;
   // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
   // No entity expires because of the time after this one, until ExpiryRun::set_horizon is called.

@@ -97,6 +97,20 @@ class TurnWatch {
     return steps % 2 == 1 ? steps : steps + 2 * beats_.load(std::memory_order_relaxed);
   }
 
+  // Mark the start and the end of a blocking read of the state store, at these steady times. [lane]
+  void enter_store(std::int64_t now_ns) { store_since_ns_.store(now_ns, std::memory_order_relaxed); }
+  void leave_store(std::int64_t now_ns) {
+    const std::int64_t waited_ns = now_ns - store_since_ns_.load(std::memory_order_relaxed);
+    store_since_ns_.store(0, std::memory_order_relaxed);
+    store_ns_.store(store_ns_.load(std::memory_order_relaxed) + waited_ns, std::memory_order_relaxed);
+    store_reads_.store(store_reads() + 1, std::memory_order_relaxed);
+  }
+  // When the read under way began, or 0 if there is none. [any-thread]
+  std::int64_t store_since_ns() const { return store_since_ns_.load(std::memory_order_relaxed); }
+  // The number of finished reads, and their total duration. [any-thread]
+  std::uint64_t store_reads() const { return store_reads_.load(std::memory_order_relaxed); }
+  std::int64_t store_ns() const { return store_ns_.load(std::memory_order_relaxed); }
+
   // The kernel's id of the watched thread, or 0 while it is not running. [any-thread]
   int thread_id() const { return thread_id_; }
   void set_thread_id(int id) { thread_id_ = id; }
@@ -155,6 +169,9 @@ class TurnWatch {
   const StateAccess* state_access_ = nullptr;
   std::atomic<std::uint64_t> beats_{0};
   std::atomic<int> thread_id_{0};
+  std::atomic<std::int64_t> store_since_ns_{0};
+  std::atomic<std::int64_t> store_ns_{0};
+  std::atomic<std::uint64_t> store_reads_{0};
 };
 
 // A scope guard that registers a running turn in a TurnWatch. [lane]

@@ -82,7 +82,6 @@ struct Attachment {
   // How often the first queued turn has been attempted in vain, and the timer that ends its back-off (see
   // TurnRetries).
   std::uint32_t retries = 0;
-  bool exceeds_row_budget = false;  // the last attempt needed more memory for rows and reminders
   TimerId retry_due;
   std::uint64_t retried_stamp = 0;  // the OwnedInput::stamp of that turn's input
   std::string failure;              // why the entity is reloading, or why its SwitchTurn failed

@@ -150,6 +150,8 @@ shoal_status EntityLife::record(Turn& turn, Entity& entity) const {
 
 TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status) {
   if (status == SHOAL_STATUS_OK && context_.journal) status = record(turn, entity);
+  if (status == SHOAL_STATUS_RETRY && context_.journal && context_.journal->store().has_failed())
+    return retry(turn, entity, false, OwnedInput(entity.id(), {}));
   return own_recorded(turn, entity, status);
 }
 

@@ -414,8 +414,7 @@ void Shard::write_states() {
 }
 
 void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
-  if (!is_open()) return recovery_.states_fetched(turn, outcome);
-  if (edits_.states_fetched(outcome)) return;
+  if (!is_open() || edits_.states_fetched(outcome)) return;
   states_.fetched(outcome.states.size());
   wakeups_.states_fetched(turn, outcome);
 }
@@ -427,6 +426,8 @@ Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) 
                       states_.ledger().is_in_store(id, hash) || unrecovered_.find(id) != nullptr ||
                       context_.memory->failures.is_parked(id) || guard().parked().contains(id) ||
                       journal()->tables().has(id);
+  if (journal()->store().has_failed())
+    return error(ErrorCode::unavailable, "{}: try again", why_store_failed);
   if (!exists) return error(ErrorCode::not_found, "no entity of type {} has this id", type().name);
   // Until the next checkpoint, each recovery would fail on the entity's old records again.
   if (unrecovered_.find(id) != nullptr) journal()->checkpoint().request();
@@ -474,6 +475,7 @@ void Shard::throw_away(const DropWaiting& drop) {
   ordered_asks().clear();
   edits_.clear();
   recovery_.clear();
+  light_checkpoint_.clear();
   reloads_.clear();
   states_.clear();
   unrecovered_.clear();
@@ -530,7 +532,7 @@ std::uint64_t Shard::memory_bytes() const {
   if (!is_durable()) return entities_.bytes() + ordered_asks().bytes();
   const StoredStates& states = states_.ledger();
   const std::uint64_t with_state =
-      std::max<std::uint64_t>(entities_.size() + states.size(), states.in_store_min());
+      std::max<std::uint64_t>(entities_.size() + states.size(), states.stored_count());
   const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + journal()->tables().bytes() +
          ordered_asks().bytes();

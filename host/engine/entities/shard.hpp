@@ -22,6 +22,7 @@
 #include "host/engine/entities/durability/entity_checkpoint.hpp"
 #include "host/engine/entities/durability/expiry.hpp"
 #include "host/engine/entities/durability/feed_loader.hpp"
+#include "host/engine/entities/durability/light_checkpoint.hpp"
 #include "host/engine/entities/durability/recovery.hpp"
 #include "host/engine/entities/edits/entity_edits.hpp"
 #include "host/engine/entities/entity_life.hpp"
@@ -125,6 +126,7 @@ class Shard {
   const Recovery& recovery() const { return recovery_; }
   EntityReloads& reloads() { return reloads_; }
   InactiveStates& states() { return states_; }
+  LightCheckpoint& light_checkpoint() { return light_checkpoint_; }
   EntityCheckpoint& checkpoint() { return checkpoint_; }
   const UnrecoveredEntities& unrecovered() const { return unrecovered_; }
   ShardWork& work() { return work_; }
@@ -349,6 +351,8 @@ class Shard {
   Wakeups wakeups_{context_, entities_, activity_, waiting_, states_, snapshots_, life_};
   Recovery recovery_{context_, entities_, states_, unrecovered_, reloads_, snapshots_, switches_, life_};
   EntityCheckpoint checkpoint_{context_, entities_, states_, unrecovered_, reloads_, snapshots_};
+  LightCheckpoint light_checkpoint_{
+      {context_, entities_, states_, unrecovered_, reloads_, snapshots_, recovery_}};
   ShardStop stop_{context_, entities_, waiting_, life_};
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, switches_, life_, own_turns_, stop_};
   ShardRollout rollout_{

@@ -17,10 +17,6 @@ ShardContext::ShardContext(ShardOptions options, Shard* shard)
   if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, shared_state->tell_times);
   if (journal) journal->set_module_version(generations().old_type().module_version);
   if (journal && journal->is_reading_ahead()) hidden_objects_.emplace();
-  if (policy.is_timed) {
-    journal->rows().count_as_timed();
-    journal->reminders().count_as_timed();
-  }
 }
 
 void ShardContext::object_moved(Side from, Side to) const {

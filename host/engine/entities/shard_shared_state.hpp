@@ -57,6 +57,7 @@ struct ShardSharedState {
   std::size_t recovered_backlog = 0;    // likewise for states from recoveries, which are counted separately
   std::size_t read_ahead_backlog = 0;   // likewise for the shards that are read ahead
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
+  bool are_rows_full = false;           // the lane must evict rows before it runs turns or replays
   EntityWatches watches;
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;

@@ -37,7 +37,9 @@ void HangDetector::sample(LaneIndex lane, Stall& stall, Clock::time_point now) c
   if (now - stall.sampled < interval_) return;
   const Usage usage = options_.usage_of(lane);
   const Seconds used = usage.cpu - stall.cpu.value_or(usage.cpu);
-  stall.charged += usage.is_sleeping ? interval_ : std::min<Seconds>(used, interval_);
+  // A slow disk is not the module's fault.
+  if (options_.watches[lane.value]->store_since_ns() == 0)
+    stall.charged += usage.is_sleeping ? interval_ : std::min<Seconds>(used, interval_);
   stall.has_slept = stall.has_slept || usage.is_sleeping;
   stall.cpu = usage.cpu;
   stall.sampled = now;

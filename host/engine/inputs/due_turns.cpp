@@ -54,7 +54,9 @@ std::size_t DueTurns::run_reminders(Shard& shard, std::int64_t now_ms) {
     outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
   }
   // Alarms that back-pressure has stopped must get the free capacity before more input does.
-  if (shard.journal()->reminders().has_due_alarm()) ctx_.shared_state.are_reminders_due = true;
+  const Reminders& reminders = shard.journal()->reminders();
+  if (reminders.has_due_alarm() || (reminders.has_due_in_store(now_ms) && shard.may<Work::reminder>()))
+    ctx_.shared_state.are_reminders_due = true;
   return ran;
 }
 

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t row_page_bytes_max = 1024 * 1024;
 
 RowPage page_of(Shard& shard, const RowQuery& query) {
-  const Rows& rows = shard.journal()->rows();
+  Rows& rows = shard.journal()->rows();
   RowPage page;
   const Row* row = rows.seek(query.entity, query.from, SHOAL_SEEK_AT_OR_AFTER);
   for (std::size_t bytes = 0; row != nullptr && page.rows.size() < query.limit && bytes < row_page_bytes_max;
@@ -60,8 +60,11 @@ void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery&
     return done(error(ErrorCode::refused, "type {} has no rows: its durability is none", shard->type().name));
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
   ctx.turn.begin();  // if the module crashes, no record is blamed
+  RowPage found = page_of(*shard, query);
+  if (shard->journal()->store().has_failed())
+    return done(error(ErrorCode::unavailable, "{}: try again", why_store_failed));
   await_commit(ctx, outflow, *shard,
-               [done = std::move(done), page = page_of(*shard, query)](const Result<void>& commit) {
+               [done = std::move(done), page = std::move(found)](const Result<void>& commit) {
                  commit ? done(page) : done(commit.error());
                });
 }
@@ -95,13 +98,14 @@ std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::strin
     copy.is_in_store = states.is_in_store(id, hash_of(id));
   }
   if (const auto alarm = shard->journal()->reminders().find(id, alarm_name)) copy.alarm_ms = alarm->due_ms;
-  const Rows& rows = shard->journal()->rows();
+  Rows& rows = shard->journal()->rows();
   for (const Row* row = rows.seek(id, {}, SHOAL_SEEK_AT_OR_AFTER); row != nullptr;
        row = rows.seek(id, row->key(), SHOAL_SEEK_AFTER)) {
     copy.row_bytes += row_bytes_beside + row->key_size + row->value_size;
     if (copy.row_bytes + (copy.state ? copy.state->bytes.size() : 0) > bytes_max) return std::nullopt;
     copy.rows.emplace_back(row->key(), row->value());
   }
+  if (rows.has_failed()) return std::nullopt;
   return copy;
 }
 

@@ -47,7 +47,9 @@ void ReadAheads::begin(const journal::LogShard& shard, Reader& reader) {
   journal->begin_reading_ahead();
   reader.shard = &ctx_.shards.add_reader(shard.type, shard.shard, std::move(journal), now_ns);
   reader.has_epochs = false;
-  ctx_.log->follower()->follow(type.name->log_name, shard.shard);
+  ctx_.log->follower()->follow(
+      type.name->log_name, shard.shard,
+      reader.distrusts_store ? journal::ReadFrom{} : reader.shard->states().find_start());
 }
 
 void ReadAheads::retire(Reader& reader) {
@@ -84,7 +86,7 @@ bool ReadAheads::hand_over(const journal::LogShard& shard) {
     continues = replay(*reading, INT64_MAX).has_value();
     current_.reset();
   }
-  if (!continues || reading->journal()->committed() == 0 || !check(at->second)) {
+  if (!continues || awaits_store(*reading) || reading->journal()->committed() == 0 || !check(at->second)) {
     stop(shard);
     return false;
   }
@@ -95,10 +97,14 @@ bool ReadAheads::hand_over(const journal::LogShard& shard) {
 }
 
 void ReadAheads::vacate(TypeNumber type) {
+  const LaneType& of = *ctx_.shards.find(type);
+  const Generations& generations = of.memory->generations;
+  const bool keeps_store =
+      of.plan.policy.durability == Durability::state && generations.are_two() && generations.store_alike();
   for (auto& [shard, reader] : readers_) {
     if (shard.type != type) continue;
     retire(reader);
-    reader.distrusts_store = true;
+    reader.distrusts_store = reader.distrusts_store || !keeps_store;
     reader.start_at_ns = 0;
     reader.progress = {};
     show(reader);
@@ -112,8 +118,8 @@ Shard* ReadAheads::find(const journal::LogShard& shard) const {
 }
 
 bool ReadAheads::is_backlog_full() const {
-  return read_ahead_backlog_share * ctx_.shared_state.read_ahead_backlog >
-         ctx_.options.store_backlog_bytes_max;
+  return ctx_.shared_state.are_rows_full || read_ahead_backlog_share * ctx_.shared_state.read_ahead_backlog >
+                                                ctx_.options.store_backlog_bytes_max;
 }
 
 // Readers get half as much time as the lane's other work has had since their last slice.
@@ -164,10 +170,7 @@ bool ReadAheads::advance(Reader& reader, std::int64_t until_ns) {
     if (awaits_store(shard)) return false;
     outcome = replay(shard, until_ns);
     if (outcome && replayed_bytes_ < current_->records.size()) return true;
-    if (outcome && shard.recovery().fetch_deferred(ctx_.deferred_records_max())) return true;
   }
-  // Later records must not overtake the deferred ones.
-  if (shard.recovery().is_fetching()) return false;
   if (outcome) outcome = check(reader);
   if (!outcome) {
     fail(reader, Retry::later, outcome.error().message);
@@ -211,7 +214,8 @@ Result<void> ReadAheads::replay(Shard& shard, std::int64_t until_ns) {
     }
     if (const auto* crashes = std::get_if<journal::Crashes>(&record->body))
       replay_crashes(ctx_, shard, *crashes);
-    shard.recovery().replay(ctx_.turn, *record, journal.joiner().bytes_or(bytes));
+    shard.recovery().replay(ctx_.turn, *record);
+    shard.light_checkpoint().replay(*record, current_->bookmark);
   }
   shard.recovery().unload_reconstructed(ctx_.turn);
   return success();

@@ -33,7 +33,7 @@ class ReadAheads {
   // table for ShardTable::promote.
   bool hand_over(const journal::LogShard& shard);
   // Called before a generation of the type is removed. Destroys the readers' entities at once. The readers
-  // start over with an empty store, because their states may be in that generation's format.
+  // start over. They empty their store if their states may be in a format that only that generation reads.
   void vacate(TypeNumber type);
 
   // Replays log records for one time slice. Returns false if there was nothing to do.

@@ -133,10 +133,10 @@ void DurableBatches::serve_states() {
   for (Shard* shard : lists.take(ShardList::to_fetch)) shard->states().fetch();
   for (Shard* shard : lists.take(ShardList::to_reload)) {
     if (!shard->is_open() || !shard->reloads().is_due()) continue;
-    shard->reloads().start();
+    journal::ReadFrom from = shard->reloads().start();
     ctx_.log_reads.begin_reload(shard->journal()->log_shard());
     ctx_.pacer.submit_now(*shard->journal());
-    ctx_.log->read(shard->journal()->log_shard(), journal::Sequence{1});
+    ctx_.log->read(shard->journal()->log_shard(), std::move(from));
   }
 }
 

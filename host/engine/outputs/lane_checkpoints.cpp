@@ -15,6 +15,7 @@ namespace shoal::engine {
 namespace {
 
 constexpr std::size_t shard_bytes_a_tick = 256 * 1024;
+constexpr std::size_t stored_bytes_a_tick = 1024 * 1024;
 constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
 // The allocator caches freed memory for as long as the lane is idle, so it is told to release that of erased
 // entities. The delay lets their tombstones reach the state store first.
@@ -33,14 +34,17 @@ void want_checkpoint(LaneContext& ctx) {
   if (retention.wants_checkpoint()) next->journal()->checkpoint().request();
 }
 
-// Rows are cheap to write and may be many, so a shard that has them uses its whole share of the tick.
+// Rows are cheap to write and may be many, so a shard that has them uses its whole share of the tick. A scan
+// of the store takes one step per tick, which therefore has that size.
 void write_checkpoint(LaneContext& ctx, Shard& shard, std::size_t share) {
-  const Rows& rows = shard.journal()->rows();
-  std::size_t written = 0;
-  while (shard.checkpoint().write(std::min(share, shard_bytes_a_tick))) {
-    written += shard_bytes_a_tick;
-    if (written + shard_bytes_a_tick > share || !rows.is_walking() || rows.bytes() < shard_bytes_a_tick ||
-        !ctx.log->has_capacity())
+  ShardJournal& journal = *shard.journal();
+  const bool reads_store = journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
+                           !shard.states().ledger().knows_ids();
+  if (reads_store) share = std::min(share, stored_bytes_a_tick);
+  const bool has_many_rows = reads_store || journal.rows().bytes() >= shard_bytes_a_tick;
+  const std::size_t end = journal.log().total_bytes() + share;
+  while (shard.checkpoint().write(reads_store ? share : std::min(share, shard_bytes_a_tick))) {
+    if (!has_many_rows || journal.log().total_bytes() + shard_bytes_a_tick > end || !ctx.log->has_capacity())
       return;
   }
 }

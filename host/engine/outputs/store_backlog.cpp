@@ -15,8 +15,9 @@ constexpr std::int64_t replay_gap_ns_max = 200 * ns_per_ms;
 }  // namespace
 
 bool StoreBacklog::holds_replay() const {
-  return ctx_.shared_state.recovered_backlog >= ctx_.options.recovered_backlog_bytes_max &&
-         bytes() >= bytes_max_;
+  return ctx_.shared_state.are_rows_full ||
+         (ctx_.shared_state.recovered_backlog >= ctx_.options.recovered_backlog_bytes_max &&
+          bytes() >= bytes_max_);
 }
 
 bool StoreBacklog::postpones(const Shard& shard) const {

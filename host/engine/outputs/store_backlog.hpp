@@ -2,7 +2,8 @@
 // StoreBacklog limits the entity states that wait to be written to the state store (a local RocksDB cache).
 // There are two backlogs, each with its own limit. When that of the running shards is full, no entity handler
 // starts. When that of the recovered states is full, log replay pauses. If the store cannot be written, a
-// higher limit applies to their sum, so that processing continues as long as there is memory.
+// higher limit applies to their sum, so that processing continues as long as there is memory. Rows that
+// wait for their eviction stop both handlers and replays (see WriteBack).
 //
 // Recovered states are not written while a replay is under way, unless they fill half of their backlog. The
 // replay then has the CPU to itself, and the store gets only the last of an entity's many states in the log.
@@ -26,7 +27,8 @@ class StoreBacklog {
 
   std::size_t bytes() const { return ctx_.shared_state.store_backlog + ctx_.shared_state.recovered_backlog; }
   bool is_full() const {
-    return ctx_.shared_state.store_backlog >= ctx_.options.store_backlog_bytes_max && bytes() >= bytes_max_;
+    return ctx_.shared_state.are_rows_full ||
+           (ctx_.shared_state.store_backlog >= ctx_.options.store_backlog_bytes_max && bytes() >= bytes_max_);
   }
   // Writes committed states to the store. This is called at least once per tick.
   void write();

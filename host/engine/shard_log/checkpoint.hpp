@@ -1,7 +1,8 @@
 #pragma once
 // Checkpoint decides when a shard writes its whole state to its log again, so that the older log records can
 // be deleted. This class has the shard's tables write themselves. The shard appends the snapshots of its
-// entities between `begin` and `try_end`.
+// entities between `begin` and `try_end`. A light checkpoint has only the tables that the state store lacks,
+// and may overlap a full one in any way.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane. checkpoints.md describes the
 // rules.
@@ -33,7 +34,13 @@ class Checkpoint {
       : needs_(needs), interval_bytes_min_(interval_bytes_min), interval_bytes_(interval_bytes_min) {}
 
   void claimed(const journal::Claimed& outcome);
-  // Abandons a checkpoint that is under way.
+  // Called for each log record or fragment of a recovery, with its encoded size.
+  void replayed(const journal::RecordHeader& header, std::size_t bytes);
+  // Called when a recovery starts at a light checkpoint, with the `summary` of that time.
+  void resume(const journal::LogSummary& summary);
+  journal::LogSummary summary() const;
+  void recovered();
+  // Abandons the checkpoints that are under way.
   void revoke();
 
   // Whether the log has grown enough since the last checkpoint, counting what earlier owners of the log
@@ -56,8 +63,10 @@ class Checkpoint {
 
   // Estimates what a new owner has to replay: everything from the start of the last complete checkpoint.
   std::size_t log_bytes() const {
-    return earlier_bytes_ + needs_.log.new_bytes() + (begin_ ? needs_.log.repeated_bytes() : 0);
+    return earlier_bytes_ + needs_.log.new_bytes() + (is_unfinished() ? needs_.log.repeated_bytes() : 0);
   }
+  // Whether rewriting the shard costs too much to do it merely for tidiness.
+  bool is_large() const { return log_bytes() / large_shard_intervals >= interval_bytes_min_; }
 
   void begin();
   bool is_under_way() const { return begin_.has_value(); }
@@ -75,8 +84,23 @@ class Checkpoint {
   // acknowledge records that were emitted before the checkpoint began. Requires: no turn is staged.
   bool try_end();
 
+  // --- Light checkpoints
+  // The first record of the latest full checkpoint that was begun or replayed, or 0.
+  journal::Sequence last_begin() const { return last_begin_; }
+  // How much the log has grown since the last light checkpoint.
+  std::size_t bytes_since_light() const { return needs_.log.total_bytes() - light_end_bytes_; }
+  // These two functions are like `begin` and `try_end`.
+  void begin_light(const journal::LightBegin& record);
+  bool try_end_light();
+
  private:
-  CheckpointWriter writer() const;
+  static constexpr std::size_t large_shard_intervals = 16;
+
+  bool is_unfinished() const { return begin_ || is_replaying_; }
+  void count_begin(journal::Sequence begin);
+  void count_end();
+  CheckpointWriter writer(journal::Sequence begin) const;
+  CheckpointWriter light_writer() const;
 
   Needs needs_;
   std::size_t interval_bytes_min_;
@@ -88,6 +112,12 @@ class Checkpoint {
   // The value of `log_bytes()` without the bytes that the LogAppender is still counting: the log's growth
   // since the latest checkpoint began, and that checkpoint itself if it is incomplete.
   std::size_t earlier_bytes_ = 0;
+  journal::Sequence last_begin_;
+  journal::Sequence light_begin_;
+  std::size_t light_end_bytes_ = 0;  // LogAppender::total_bytes after the last light checkpoint
+  bool is_replaying_ = false;        // the recovery has passed a checkpoint's start, but not its end
+  bool is_resumed_ = false;
+  bool has_former_owners_ = false;
 };
 
 }  // namespace shoal::engine

@@ -14,9 +14,8 @@ constexpr std::size_t log_bytes_per_checked_answer = 8;
 void ContinuousReplay::replay(const journal::Record& record, std::size_t bytes) {
   last_ = record.header;
   needs_.answers.drop_superseded(bytes / log_bytes_per_checked_answer);
-  if (record.header.kind == journal::RecordKind::checkpoint_begin) {
-    checkpoint_ = Begun{last_.sequence, needs_.log.new_bytes(), needs_.answers.begin_generation()};
-    needs_.log.checkpoint_begins();
+  if (last_.kind == journal::RecordKind::checkpoint_begin || last_.kind == journal::RecordKind::light_begin) {
+    checkpoint_ = Begun{last_.sequence, needs_.answers.begin_generation()};
     needs_.emits.replay_checkpoint_begin(last_.sequence);
   }
   if (!checkpoint_) return;
@@ -25,12 +24,12 @@ void ContinuousReplay::replay(const journal::Record& record, std::size_t bytes) 
       checkpoint_->positions.emplace(progress.last.source, Partition{progress.last.partition});
   } else if (const auto* end = std::get_if<journal::CheckpointEnd>(&record.body)) {
     if (end->begin == checkpoint_->sequence) end_checkpoint();
+  } else if (const auto* light_end = std::get_if<journal::LightEnd>(&record.body)) {
+    if (light_end->begin == checkpoint_->sequence) end_checkpoint();
   }
 }
 
 void ContinuousReplay::end_checkpoint() {
-  needs_.log.checkpoint_ended();
-  needs_.log.forget_replayed(checkpoint_->earlier_bytes);
   needs_.emits.replay_checkpoint_end();
   needs_.tells.drop_acknowledged_replayed();
   needs_.positions.erase_if([this](const SourcePositions::Position& position) {

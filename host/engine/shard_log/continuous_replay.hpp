@@ -1,8 +1,8 @@
 #pragma once
 // ContinuousReplay accompanies a recovery that began as a read-ahead (read_ahead.md). An ordinary recovery
 // starts at the last checkpoint, and so never sees what that checkpoint has superseded. This one may pass any
-// number of checkpoints, so at the end of each it drops the emits, tells, positions and answers that the
-// checkpoint has not repeated.
+// number of checkpoints, full or light, so at the end of each it drops the emits, tells, positions and
+// answers that the checkpoint has not repeated.
 //
 // An instance is owned by the shard's journal until the shard opens. [lane]
 
@@ -12,7 +12,6 @@
 #include <set>
 #include <utility>
 
-#include "host/engine/shard_log/log_appender.hpp"
 #include "host/engine/shard_log/pending_emits.hpp"
 #include "host/engine/shard_tables/request_window.hpp"
 #include "host/engine/shard_tables/source_positions.hpp"
@@ -23,7 +22,6 @@ namespace shoal::engine {
 class ContinuousReplay {
  public:
   struct Needs {
-    LogAppender& log;
     SourcePositions& positions;
     PendingEmits& emits;
     TellWindows& tells;
@@ -40,7 +38,6 @@ class ContinuousReplay {
  private:
   struct Begun {
     journal::Sequence sequence;
-    std::size_t earlier_bytes = 0;
     std::uint32_t answer_generation = 0;
     std::set<std::pair<std::uint32_t, Partition>> positions{};  // those that the checkpoint repeats
   };

@@ -18,6 +18,7 @@
 #include "host/engine/shard_tables/last_changes.hpp"
 #include "journal/fragments.hpp"
 #include "journal/lane_log.hpp"
+#include "journal/store_mark.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::engine {
@@ -72,10 +73,35 @@ class LogAppender {
   // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
   // `fits_with_headroom(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
-  // Counts log records that are replayed during recovery towards the next checkpoint.
-  void replayed(std::size_t bytes) { new_bytes_ += bytes; }
-  // Called when a replayed checkpoint has superseded that much of the replayed log.
-  void forget_replayed(std::size_t bytes) { new_bytes_ -= bytes; }
+  // These two functions count replayed log records like appended ones.
+  void replayed(std::size_t bytes) {
+    new_bytes_ += bytes;
+    total_bytes_ += bytes;
+  }
+  void replayed_repeated(std::size_t bytes) {
+    repeated_bytes_ += bytes;
+    total_bytes_ += bytes;
+  }
+  // Counts that much of `repeated_bytes` as new, because it belongs to no full checkpoint.
+  void count_as_new(std::size_t bytes) {
+    repeated_bytes_ -= bytes;
+    new_bytes_ += bytes;
+  }
+  // Copy this object's part of the summary.
+  void save(journal::LogSummary& to) const {
+    to.new_bytes = new_bytes_;
+    to.repeated_bytes = repeated_bytes_;
+    to.state_version = state_version_;
+    to.earlier_state_version = checkpoint_end_ == 0 ? earlier_state_version_ : 0;
+  }
+  void load(const journal::LogSummary& from) {
+    new_bytes_ = from.new_bytes;
+    repeated_bytes_ = from.repeated_bytes;
+    state_version_ = from.state_version;
+    earlier_state_version_ = from.earlier_state_version;
+  }
+  // Hosts of cluster version 2 cannot read light checkpoints.
+  bool may_write_light() const { return limit_.cluster_version() >= 3; }
 
   // Called for each log record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {
@@ -110,6 +136,8 @@ class LogAppender {
   // The part of `new_bytes` that is taken by appended tells.
   std::size_t new_tell_bytes() const { return new_tell_bytes_; }
   std::size_t repeated_bytes() const { return repeated_bytes_; }
+  // All that has been replayed and appended.
+  std::size_t total_bytes() const { return total_bytes_; }
   void reset_new_bytes() { new_bytes_ = new_tell_bytes_ = 0; }
   void reset_repeated_bytes() { repeated_bytes_ = 0; }
 
@@ -124,6 +152,7 @@ class LogAppender {
     }
     note_state_version(body);
     schedule_.bytes += bytes;
+    total_bytes_ += bytes;
     return bytes;
   }
   void store(const journal::RecordBody& body) {
@@ -149,6 +178,7 @@ class LogAppender {
   std::size_t new_bytes_ = 0;
   std::size_t new_tell_bytes_ = 0;
   std::size_t repeated_bytes_ = 0;
+  std::size_t total_bytes_ = 0;
   std::uint32_t state_version_ = 0;          // the newest version since the last checkpoint began
   std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
   // The sequence number of that checkpoint's last log record; 0 until it ends.

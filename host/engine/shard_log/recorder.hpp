@@ -27,7 +27,8 @@ struct DurableState {
   std::uint64_t staged = 0;
   // True if the entity is already registered for automatic restart (Akka's "remember entities").
   bool is_remembered = false;
-  std::uint8_t warm_up = 0;  // see base::Growth
+  bool is_uncounted = false;  // the entity is new, and its shard's StoredStates has never had its state
+  std::uint8_t warm_up = 0;   // see base::Growth
   // StateRecorder only: the size of the last state that this object has recorded
   std::uint32_t state_bytes = 0;
 

@@ -50,9 +50,8 @@ ShardJournal::ShardJournal(Options options)
 
 // A reader's answers must not make the host's own shards reject requests.
 void ShardJournal::begin_reading_ahead() {
-  continuous_ = std::make_unique<ContinuousReplay>(
-      ContinuousReplay::Needs{appender_, tables_.positions.logged(), tables_.emits, tables_.tells.windows(),
-                              tables_.requests.window()});
+  continuous_ = std::make_unique<ContinuousReplay>(ContinuousReplay::Needs{
+      tables_.positions.logged(), tables_.emits, tables_.tells.windows(), tables_.requests.window()});
   tables_.requests.window().move_to({});
 }
 
@@ -69,15 +68,16 @@ bool ShardJournal::can_continue(const journal::Claimed& outcome) const {
          last.sequence < outcome.next;
 }
 
-void ShardJournal::read() const {
-  const std::uint64_t replayed = has_read_ahead() ? continuous_->last().sequence.value : 0;
-  options_.log->read(log_shard(), journal::Sequence{replayed + 1});
+void ShardJournal::read(journal::ReadFrom from) const {
+  if (has_read_ahead()) from = journal::Sequence{continuous_->last().sequence.value + 1};
+  options_.log->read(log_shard(), std::move(from));
 }
 
-void ShardJournal::claim() {
+void ShardJournal::claim(std::string bookmark) {
   ownership_.claim();
   const auto lease_ms = static_cast<std::uint32_t>(options_.lease_ns / ns_per_ms);
-  options_.log->claim({options_.type->log_name, options_.shard, options_.decision, lease_ms});
+  options_.log->claim(
+      {options_.type->log_name, options_.shard, options_.decision, lease_ms, std::move(bookmark)});
 }
 
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {
@@ -113,10 +113,23 @@ void ShardJournal::replay(const journal::CheckpointPart& part) {
   for (const journal::SourceProgress& progress : part.sources) tables_.positions.add_logged(progress);
   for (const journal::PendingEmit& pending : part.emits) tables_.emits.replay(pending.id, pending.emit);
   for (const journal::TellBlock& block : part.tells) tables_.tells.windows().replay(block);
-  replay(part.reminders);
+  for (const journal::Reminder& item : part.reminders) {
+    if (!has_stored(item)) replay(std::span(&item, 1));
+  }
   replay(part.letters);
   tables_.requests.replay(part.answers);
   tables_.asks.replay(part.asks);
+}
+
+// A standby passes many checkpoints, and need not write their rows to the store again.
+bool ShardJournal::has_stored(const journal::Reminder& item) {
+  if (item.due_ms == journal::row_put) {
+    const Row* row = tables_.rows.has_holes() ? tables_.rows.find(item.entity, item.name) : nullptr;
+    return row != nullptr && row->value() == item.payload;
+  }
+  if (item.is_row() || !tables_.reminders.write_back().has_holes()) return false;
+  const auto reminder = tables_.reminders.find(item.entity, item.name);
+  return reminder && reminder->due_ms == item.due_ms && reminder->content == item.payload;
 }
 
 void ShardJournal::replay(std::span<const journal::Reminder> changes) {
@@ -143,6 +156,7 @@ void ShardJournal::replay(std::span<const journal::LetterMark> marks) {
 
 void ShardJournal::recovered() {
   ownership_.recovered();
+  checkpoint_.recovered();
   joiner_.clear();
   continuous_.reset();
   tables_.tells.windows().recovered();
@@ -228,6 +242,10 @@ void ShardJournal::entity_activated(const Turn& turn, const void* slot, DurableS
 
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state,
                                       base::Growth* growth) {
+  if (store().has_failed()) [[unlikely]] {
+    turn.discard_for_store();
+    return SHOAL_STATUS_RETRY;
+  }
   if (options_.turn->has_failed()) return SHOAL_STATUS_FAILED;
   const std::int64_t bytes_before = state.state_bytes;
   const std::uint64_t hash_before = state.saved_hash;
@@ -335,12 +353,12 @@ Result<void> ShardJournal::state_edited(Turn& turn, std::string_view id, const v
   state.saved_hash = 0;
   const shoal_status status = turn_ended(turn, id, slot, state);
   if (status == SHOAL_STATUS_OK) return success();
-  return error(status == SHOAL_STATUS_OVERLOADED ? ErrorCode::unavailable : ErrorCode::refused, turn.error());
+  const bool may_pass = status == SHOAL_STATUS_OVERLOADED || store().has_failed();
+  return error(may_pass ? ErrorCode::unavailable : ErrorCode::refused, turn.error());
 }
 
 Result<void> ShardJournal::rows_edited(Turn& turn, std::string_view id) {
-  if (options_.turn->exceeds_row_budget(id))
-    return error(ErrorCode::refused, "the host's memory for rows is full: raise node.row_memory_percent");
+  if (store().has_failed()) return error(ErrorCode::unavailable, "{}: try again", why_store_failed);
   next_.add_effect_bytes(options_.turn->row_and_reminder_bytes() + effects_bytes_beside);
   next_.add_turn(turn, id);
   options_.turn->rows().keep();
@@ -476,6 +494,20 @@ void ShardJournal::append_snapshot(const journal::StoredState& state) {
 bool ShardJournal::try_end_checkpoint() {
   flush();
   return checkpoint_.try_end();
+}
+
+journal::ResumePoint ShardJournal::begin_light_checkpoint() {
+  flush();
+  journal::ResumePoint point{appender_.next(), light_settings(), options_.log->bookmark(log_shard()),
+                             checkpoint_.summary()};
+  checkpoint_.begin_light({point.settings});
+  crashes_.append_to_checkpoint();
+  return point;
+}
+
+bool ShardJournal::try_end_light_checkpoint() {
+  flush();
+  return checkpoint_.try_end_light();
 }
 
 void ShardJournal::log_producer(std::string transactional_id) {

@@ -116,6 +116,7 @@ class ShardJournal {
   Remembered& remembered() { return tables_.remembered.entities(); }
   Reminders& reminders() { return tables_.reminders; }
   Rows& rows() { return tables_.rows; }
+  StoreReader& store() { return tables_.store; }
   CrashLog& crashes() { return crashes_; }
   ShardWatermarks& watermarks() { return tables_.watermarks; }
   const ShardWatermarks& watermarks() const { return tables_.watermarks; }
@@ -172,18 +173,19 @@ class ShardJournal {
   }
 
   // --- Acquiring the log
-  // Requires: the phase is `lost`.
-  void claim();
+  // `bookmark` is as in ClaimRequest. Requires: the phase is `lost`.
+  void claim(std::string bookmark = {});
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
-  // Starts reading the log's records that have not been read ahead.
-  void read() const;
+  // Starts reading the log's records that have not been read ahead. Without a read-ahead, it starts at
+  // `from`.
+  void read(journal::ReadFrom from = journal::Sequence{1}) const;
   // Called for each log record or fragment that has been read, with its encoded size.
   void read_through(const journal::Record& stored, std::size_t bytes) {
     if (has_read_ahead()) {
       if (is_reading_ahead()) ownership_.read_ahead(stored.header.sequence);
       continuous_->replay(stored, bytes);
     }
-    appender_.replayed(bytes);
+    checkpoint_.replayed(stored.header, bytes);
   }
   // Called after that for each whole log record.
   void replayed(const journal::Record& record) {
@@ -238,7 +240,7 @@ class ShardJournal {
   // Appends the effects of a successful turn, or stages (buffers) them for the next log record. Returns
   // TOO_LARGE if they exceed the turn's limit or the state does not fit into the replica, and FAILED if an
   // event could not be applied or the state could not be saved. In both cases the turn counts as failed.
-  // Returns RETRY if the replica is full.
+  // Returns RETRY if the replica is full, or a read of the state store has failed.
   // What the turn stores is added to `growth`, which may be null.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state,
                           base::Growth* growth = nullptr);
@@ -316,6 +318,14 @@ class ShardJournal {
   void append_snapshot(const journal::StoredState& state);
   // See Checkpoint::try_end.
   bool try_end_checkpoint();
+  // The settings that decide which tables a checkpoint has. A light checkpoint is of no use under other ones.
+  std::uint64_t light_settings() const {
+    return (options_.remembers ? 1U : 0U) | (options_.expires ? 2U : 0U);
+  }
+  // Returns the point from which a recovery may start, once the checkpoint has ended and the store has all
+  // earlier changes.
+  journal::ResumePoint begin_light_checkpoint();
+  bool try_end_light_checkpoint();
   // Appends the id of the transactional producer that is about to send the shard's emits.
   void log_producer(std::string transactional_id);
   void prove_ownership();
@@ -329,6 +339,7 @@ class ShardJournal {
   shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);
   void forget(std::string_view id);
   void clear_parts();
+  bool has_stored(const journal::Reminder& item);
   void replay(std::span<const journal::Reminder> changes);
   void replay(std::span<const journal::LetterMark> marks);
 

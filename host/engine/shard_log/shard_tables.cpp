@@ -26,8 +26,8 @@ ShardTables::ShardTables(const Options& options)
              options.tell_times},
             positions.logged()),
       requests(options.requests, journal::answer_bytes_max),
-      reminders(options.row_budget),
-      rows(Rows::Options{options.row_budget}),
+      reminders(options.row_budget, &store),
+      rows(Rows::Options{options.row_budget, &store}),
       remembered(options.log),
       deliveries({.log = options.log,
                   .positions = positions,
@@ -38,6 +38,7 @@ ShardTables::ShardTables(const Options& options)
 
 void ShardTables::clear() {
   for_each(*this, [](LoggedTable auto& table) { table.clear(); });
+  store = {};
 }
 
 void ShardTables::begin_checkpoint(const CheckpointWriter& writer) {
@@ -45,15 +46,15 @@ void ShardTables::begin_checkpoint(const CheckpointWriter& writer) {
 }
 
 bool ShardTables::write_checkpoint(const CheckpointWriter& writer) {
-  bool is_complete = true;
+  bool is_complete = !store.has_failed();
   for_each(*this,
            [&](LoggedTable auto& table) { is_complete = is_complete && table.write_checkpoint(writer); });
   return is_complete;
 }
 
-bool ShardTables::has(std::string_view id) const {
+bool ShardTables::has(std::string_view id) {
   bool is_found = false;
-  for_each(*this, [&]<class Table>(const Table& table) {
+  for_each(*this, [&]<class Table>(Table& table) {
     if constexpr (KeyedByEntity<Table>) is_found = is_found || table.has(id);
   });
   return is_found;

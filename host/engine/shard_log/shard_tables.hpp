@@ -52,13 +52,14 @@ class ShardTables {
   void begin_checkpoint(const CheckpointWriter& writer);
   // Stops at the first table that is incomplete.
   bool write_checkpoint(const CheckpointWriter& writer);
-  bool has(std::string_view id) const;
+  bool has(std::string_view id);
   void erase(std::string_view id);
   std::size_t bytes() const;
   // Frees some memory, and returns true when all is freed. Requires: the log is closed.
   bool drop_some();
 
   LastChanges* const last_changes;
+  StoreReader store;
   Positions positions;
   PendingEmits emits;
   TransactionalEmits transactions;

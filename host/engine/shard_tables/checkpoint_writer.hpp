@@ -13,6 +13,7 @@ struct CheckpointWriter {
   std::function<void(const journal::RecordBody&)> append;
   journal::Sequence first_record;  // of the checkpoint
   std::size_t step_bytes = 0;      // about how much a table should append in one call; fits into a log record
+  bool is_light = false;           // the checkpoint omits what the state store has
 };
 
 }  // namespace shoal::engine

@@ -17,15 +17,23 @@ constexpr std::size_t failures_at = 16;
 constexpr std::size_t content_at = 17;
 constexpr std::size_t attempt_bytes = 18;  // in the index by time
 constexpr std::int64_t at_watermark = -1;  // the next attempt of an alarm that is not delayed
+constexpr std::size_t stored_reads_at_once = 4;
 
-std::int64_t time_at(const Row& row, std::size_t at) {
+std::int64_t time_at(std::string_view value, std::size_t at) {
   std::int64_t time_ms = 0;
-  std::memcpy(&time_ms, row.value().data() + at, sizeof time_ms);
+  std::memcpy(&time_ms, value.data() + at, sizeof time_ms);
   return time_ms;
 }
+std::int64_t time_at(const Row& row, std::size_t at) { return time_at(row.value(), at); }
 
-ReminderChange reminder_in(const Row& row) {
-  return {row.key(), time_at(row, due_at), row.value().substr(content_at)};
+ReminderChange reminder_in(const RowView& row) {
+  return {row.key, time_at(row.value, due_at), row.value.substr(content_at)};
+}
+ReminderChange reminder_in(const Row& row) { return reminder_in(row.view()); }
+
+// The attempt of a reminder that is not delayed.
+std::int64_t first_attempt_of(const Row& row) {
+  return row.key() == alarm_name ? at_watermark : time_at(row, due_at);
 }
 
 Reminders::Due due_in(const Row& row) {
@@ -78,30 +86,42 @@ std::int64_t next_due_ms(std::int64_t due_ms, std::uint64_t interval_ms, std::in
   return due_ms + ((now_ms - due_ms) / interval + 1) * interval;
 }
 
-std::size_t reminder_bytes(std::string_view entity, std::string_view name, std::size_t content_bytes) {
-  return entity.size() + name.size() + content_at + content_bytes + row_bytes_beside + attempt_bytes;
+Reminders::Reminders(RowBudget* budget, StoreReader* store)
+    : clock_(RowTable::clock_times, store),
+      event_time_(RowTable::alarm_times, store),
+      rows_({budget, store, RowTable::reminders, row_bytes_beside + attempt_bytes, this}) {}
+
+void Reminders::resume_stored(std::span<const journal::RowCount> counts) {
+  rows_.write_back().resume(counts);
+  if (!rows_.has_holes()) return;
+  clock_.rewind();
+  event_time_.rewind();
 }
 
-Reminders::Reminders(RowBudget* budget)
-    : rows_({budget, row_bytes_beside + attempt_bytes, [this](Row& row) { unschedule(row); }}) {}
+void Reminders::clear() {
+  rows_.clear();
+  clock_.clear();
+  event_time_.clear();
+  watermark_ms_ = 0;
+}
 
-std::optional<ReminderChange> Reminders::find(std::string_view entity, std::string_view name) const {
+std::optional<ReminderChange> Reminders::find(std::string_view entity, std::string_view name) {
   const Row* row = rows_.find(entity, name);
   return row == nullptr ? std::nullopt : std::optional(reminder_in(*row));
 }
 
 void Reminders::for_each_of(std::string_view entity,
-                            const std::function<bool(const ReminderChange&)>& visit) const {
+                            const std::function<bool(const ReminderChange&)>& visit) {
   const Row* row = rows_.seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
   while (row != nullptr && visit(reminder_in(*row))) row = rows_.seek(entity, row->key(), SHOAL_SEEK_AFTER);
 }
 
 void Reminders::apply(std::string_view entity, const ReminderChange& change) {
   if (change.due_ms == journal::reminder_cancelled) return rows_.erase(entity, change.name);
+  Row* old = rows_.find(entity, change.name);
   value_.assign(content_at, '\0').append(change.content);
   std::memcpy(value_.data(), &change.due_ms, sizeof change.due_ms);
   // A value of the same size is overwritten in place. Any other row is unscheduled when it is freed.
-  Row* old = rows_.find(entity, change.name);
   if (old != nullptr && old->value_size == value_.size()) unschedule(*old);
   schedule(rows_.put(entity, change.name, value_));
 }
@@ -112,7 +132,20 @@ void Reminders::erase(std::string_view entity) {
   rows_.erase(entity);
 }
 
-std::optional<Reminders::Due> Reminders::due_by_clock(std::int64_t now_ms) const {
+// Reads due reminders from the store, until none there precedes the first one in memory. Returns false if
+// that takes further reads.
+bool Reminders::load_due(StoredTimes& times, const BTree<Attempt>& in_memory, std::int64_t end_ms) {
+  for (std::size_t reads = 0;; ++reads) {
+    const Attempt* first = in_memory.first();
+    if (!times.is_before(first == nullptr ? end_ms : std::min(end_ms, first->at_ms))) return true;
+    if (reads == stored_reads_at_once) return false;
+    times.read(end_ms, [this](const RowView& row) { rows_.find(row.entity, row.key); });
+  }
+}
+
+std::optional<Reminders::Due> Reminders::due_by_clock(std::int64_t now_ms) {
+  clock_.retry(now_ms, end_of(now_ms));
+  if (!load_due(clock_, attempts_, end_of(now_ms))) return std::nullopt;
   const Attempt* first = attempts_.first();
   if (first == nullptr || first->at_ms > now_ms) return std::nullopt;
   const Row& row = *first->row;
@@ -120,8 +153,10 @@ std::optional<Reminders::Due> Reminders::due_by_clock(std::int64_t now_ms) const
   return due_in(row);
 }
 
-std::optional<Reminders::Due> Reminders::due(std::int64_t now_ms) const {
-  if (!has_due_alarm()) return due_by_clock(now_ms);
+std::optional<Reminders::Due> Reminders::due(std::int64_t now_ms) {
+  event_time_.retry(now_ms, watermark_ms_);
+  if (!has_due_alarm() || !load_due(event_time_, alarms_, watermark_ms_) || !has_due_alarm_in_memory())
+    return due_by_clock(now_ms);
   if (!is_alarm_next_) {
     if (auto reminder = due_by_clock(now_ms)) return reminder;
   }
@@ -132,7 +167,11 @@ std::optional<Reminders::Alarm> Reminders::earliest_alarm() const {
   const Attempt* first = alarms_.first();
   const Attempt* delayed = delayed_alarms_.first();
   if (first == nullptr || (delayed != nullptr && delayed->at_ms <= first->at_ms)) first = delayed;
-  if (first == nullptr || are_alarms_dormant_) return std::nullopt;
+  if (are_alarms_dormant_) return std::nullopt;
+  const StoredTimes::Entry& stored = event_time_.earliest();
+  if (stored.time_ms < (first == nullptr ? INT64_MAX : first->at_ms))
+    return Alarm{stored.entity(), stored.time_ms};
+  if (first == nullptr) return std::nullopt;
   return Alarm{first->row->entity(), first->at_ms, first->row->value()[failures_at] != 0};
 }
 
@@ -163,11 +202,11 @@ void Reminders::resume(std::string_view entity, std::string_view name) {
 
 void Reminders::walk(std::size_t bytes,
                      const std::function<void(std::string_view, const ReminderChange&)>& visit) {
-  rows_.walk(bytes, [&visit](const Row& row) { visit(row.entity(), reminder_in(row)); });
+  rows_.walk(bytes, [&visit](const RowView& row) { visit(row.entity, reminder_in(row)); });
 }
 
 bool Reminders::write_checkpoint(const CheckpointWriter& writer) {
-  if (!is_walking()) return true;
+  if (!is_walking() || writer.is_light) return true;
   std::vector<journal::Reminder> views;
   walk(writer.step_bytes, [&views](std::string_view entity, const ReminderChange& reminder) {
     views.push_back({entity, reminder.name, reminder.due_ms, reminder.content});
@@ -176,9 +215,24 @@ bool Reminders::write_checkpoint(const CheckpointWriter& writer) {
   return !is_walking();
 }
 
-void Reminders::schedule(Row& row) {
-  schedule(row, row.key() == alarm_name ? at_watermark : time_at(row, due_at));
+// The store indexes the due time, which is in the log. A delay is not, and so does not make the row dirty.
+std::string Reminders::stored_key_of(const RowView& row) const {
+  return (row.key == alarm_name ? event_time_ : clock_).key_of(row, time_at(row.value, due_at));
 }
+
+void Reminders::loaded(Row& row) {
+  row.value_data()[failures_at] = 0;
+  schedule(row);
+}
+
+void Reminders::evicting(const Row& row) {
+  const std::int64_t attempt_ms = time_at(row, attempt_at);
+  (row.key() == alarm_name ? event_time_ : clock_)
+      .evicted(row.view(), time_at(row, due_at),
+               attempt_ms > first_attempt_of(row) ? std::optional(attempt_ms) : std::nullopt);
+}
+
+void Reminders::schedule(Row& row) { schedule(row, first_attempt_of(row)); }
 
 void Reminders::schedule(Row& row, std::int64_t at_ms) {
   std::memcpy(row.value_data() + attempt_at, &at_ms, sizeof at_ms);

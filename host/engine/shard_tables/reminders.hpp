@@ -1,10 +1,11 @@
 #pragma once
 // Reminders holds the reminders (durable timers) of a shard's entities, whether or not the entities are in
-// memory, ordered by their wall-clock due times. The class does no I/O: the content follows the shard's log,
-// and the shard polls for reminders that are due.
+// memory, ordered by their wall-clock due times. The content follows the shard's log, and the shard polls for
+// reminders that are due.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane. Each reminder is a row whose
-// value begins with its schedule, and has one item in an index by time.
+// value begins with its schedule. It is indexed by time in memory, and in the state store if it is there.
+// Like those of Rows, the functions may wait for the store.
 //
 // An entity's alarm is a reminder without a name or content, whose clock is the watermark (see alarms.md).
 
@@ -12,11 +13,13 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "host/engine/shard_tables/rows.hpp"
+#include "host/engine/shard_tables/stored_times.hpp"
 
 namespace shoal::engine {
 
@@ -51,7 +54,7 @@ std::optional<ReminderContent> read_content(std::string_view bytes);
 // are skipped. Requires: due_ms <= now_ms.
 std::int64_t next_due_ms(std::int64_t due_ms, std::uint64_t interval_ms, std::int64_t now_ms);
 
-class Reminders {
+class Reminders final : private RowIndex {
  public:
   // A copy of a reminder that is due. It is a copy because the reminder's handler may change the original.
   struct Due {
@@ -67,8 +70,8 @@ class Reminders {
     bool has_failed = false;  // its turn has failed, or its entity is parked or unreadable
   };
 
-  // `budget` may be null, and must outlive this object.
-  explicit Reminders(RowBudget* budget = nullptr);
+  // The arguments may be null, and must outlive this object.
+  explicit Reminders(RowBudget* budget = nullptr, StoreReader* store = nullptr);
 
   // Sets, replaces or cancels a reminder.
   void apply(std::string_view entity, const ReminderChange& change);
@@ -76,10 +79,12 @@ class Reminders {
   void erase(std::string_view entity);
   void free_erased(std::size_t count) { rows_.free_erased(count); }
   // Returns the earliest reminder that is due, without removing it. Returns nullopt while an earlier one
-  // waits for `free_erased`.
-  std::optional<Due> due_by_clock(std::int64_t now_ms) const;
+  // waits for `free_erased`, or if it has to be called again to read one from the store.
+  std::optional<Due> due_by_clock(std::int64_t now_ms);
   // Returns that, or the earliest alarm below the watermark. They alternate if there are both.
-  std::optional<Due> due(std::int64_t now_ms) const;
+  std::optional<Due> due(std::int64_t now_ms);
+  // Whether the store may have reminders that are due.
+  bool has_due_in_store(std::int64_t now_ms) const { return clock_.is_before(end_of(now_ms)); }
   // Delays a reminder whose handler has failed, with a back-off that doubles. Does nothing if the reminder no
   // longer exists.
   void pause(const Due& due, std::int64_t now_ms);
@@ -94,36 +99,34 @@ class Reminders {
   // Dormant alarms are kept, but are never due, and `earliest_alarm` omits them.
   bool are_alarms_dormant() const { return are_alarms_dormant_; }
   void set_alarms_dormant(bool are_dormant) { are_alarms_dormant_ = are_dormant; }
-  // Whether an alarm is below the watermark, and is not delayed.
+  // Whether an alarm may be below the watermark, and is not delayed.
   bool has_due_alarm() const {
-    return alarms_.first() != nullptr && alarms_.first()->at_ms < watermark_ms_ && !are_alarms_dormant_;
+    return (has_due_alarm_in_memory() || event_time_.is_before(watermark_ms_)) && !are_alarms_dormant_;
   }
-  // Includes every alarm whose turn has not succeeded. The result is valid until the next change.
+  // Includes every alarm whose turn has not succeeded, and may be too early if some are only in the store.
+  // The result is valid until the next change.
   std::optional<Alarm> earliest_alarm() const;
 
   // The result is valid until the next change.
-  std::optional<ReminderChange> find(std::string_view entity, std::string_view name) const;
+  std::optional<ReminderChange> find(std::string_view entity, std::string_view name);
   // Visits the entity's reminders in the order of their names, until `visit` returns false.
-  void for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit) const;
-  bool has(std::string_view entity) const { return rows_.has(entity); }
-  std::size_t size() const { return rows_.size(); }
-  // The size of all names, contents and ids, including overhead.
-  std::size_t bytes() const { return rows_.bytes(); }
-  bool is_over_budget() const { return rows_.is_over_budget(); }
+  void for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit);
   // These functions are like those of Rows.
-  void for_each_entity(std::uint64_t hash_min, const Rows::VisitEntity& visit) const {
+  bool has(std::string_view entity) { return rows_.has(entity); }
+  std::size_t size() const { return rows_.size(); }
+  std::size_t bytes() const { return rows_.bytes(); }
+  RowWriteBack& write_back() { return rows_.write_back(); }
+  // See RowWriteBack::resume.
+  void resume_stored(std::span<const journal::RowCount> counts);
+  void for_each_entity(std::uint64_t hash_min, const Rows::VisitEntity& visit) {
     rows_.for_each_entity(hash_min, visit);
   }
   bool drop_some() { return rows_.drop_some(); }
-  void count_as_timed() { rows_.count_as_timed(); }
-  void clear() {
-    rows_.clear();
-    watermark_ms_ = 0;
-  }
+  void clear();
   void begin_walk() { rows_.begin_walk(); }
   bool is_walking() const { return rows_.is_walking(); }
   void walk(std::size_t bytes, const std::function<void(std::string_view, const ReminderChange&)>& visit);
-  void begin_checkpoint(const CheckpointWriter&) { begin_walk(); }
+  void begin_checkpoint(const CheckpointWriter& writer) { rows_.begin_checkpoint(writer); }
   bool write_checkpoint(const CheckpointWriter& writer);
 
  private:
@@ -133,6 +136,16 @@ class Reminders {
     Row* row;
   };
 
+  std::string stored_key_of(const RowView& row) const override;
+  void loaded(Row& row) override;
+  void evicting(const Row& row) override;
+  void freeing(Row& row) override { unschedule(row); }
+
+  static std::int64_t end_of(std::int64_t now_ms) { return now_ms == INT64_MAX ? now_ms : now_ms + 1; }
+  bool has_due_alarm_in_memory() const {
+    return alarms_.first() != nullptr && alarms_.first()->at_ms < watermark_ms_;
+  }
+  bool load_due(StoredTimes& times, const BTree<Attempt>& in_memory, std::int64_t end_ms);
   void schedule(Row& row);
   void schedule(Row& row, std::int64_t at_ms);
   void unschedule(Row& row);
@@ -140,6 +153,8 @@ class Reminders {
   BTree<Attempt> attempts_;        // reminders and delayed alarms, by wall-clock time
   BTree<Attempt> delayed_alarms_;  // by event time
   BTree<Attempt> alarms_;          // the other alarms, by event time
+  StoredTimes clock_;              // the reminders that are only in the store
+  StoredTimes event_time_;         // likewise for alarms
   std::int64_t watermark_ms_ = 0;
   bool are_alarms_dormant_ = false;
   bool is_alarm_next_ = false;
@@ -147,8 +162,5 @@ class Reminders {
   std::string value_;  // a reused buffer
   Rows rows_;          // uses the indexes until it is destroyed
 };
-
-// The size that a new reminder would add, including overhead.
-std::size_t reminder_bytes(std::string_view entity, std::string_view name, std::size_t content_bytes);
 
 }  // namespace shoal::engine

@@ -1,272 +1,307 @@
 #include "host/engine/shard_tables/rows.hpp"
 
-#include <xxhash.h>
+#include <fmt/core.h>
 
 #include <algorithm>
-#include <cstring>
-#include <new>
-
-#include "shoal/base/assert.hpp"
+#include <utility>
 
 namespace shoal::engine {
 
 namespace {
 
 constexpr std::size_t rows_freed_with_erasure = 256;
+constexpr std::size_t rows_erased_singly_max = 64;  // of an erased entity that may have stored rows
 constexpr std::size_t rows_dropped_at_once = 1'024;
-// All lanes write to the budget, so a shard reports only changes of this size.
-constexpr std::size_t unreported_bytes_max = 4 * 1024;
+// A read of a hole takes few rows, and more if it continues where another one has stopped.
+constexpr std::size_t first_read_rows = 4;
+constexpr std::size_t next_read_rows = 32;
+constexpr std::size_t hole_read_bytes_max = 64 * 1024;
 
-constexpr std::size_t collections_max = 254;
-constexpr unsigned abbreviated_bits = 56;
-constexpr std::uint64_t unlisted_collection = 0xFF;
+RowView view_of(const journal::StoredRow& stored) {
+  RowView row = split_row_key(std::string_view(stored.key).substr(1));
+  row.value = stored.value;
+  return row;
+}
 
-constexpr std::uint64_t collection_in(std::uint64_t abbreviation) { return abbreviation >> abbreviated_bits; }
+Row* used(Row* row) {
+  if (row != nullptr) row->flags.age = Row::Age::used;
+  return row;
+}
 
 }  // namespace
 
-// The keys of a collection all begin with its name and a NUL, so an abbreviation has the collection's number
-// instead, and then the next seven bytes. The number is 0 for a key without a NUL. If two abbreviations
-// differ and have the same listed collection, they are in the order of their keys. PostgreSQL sorts text in
-// the same way, with "abbreviated keys".
-std::uint64_t Rows::abbreviate(std::string_view key) const {
-  const std::size_t end = key.find('\0');
-  // The name and a byte 1 is the upper bound of a collection, from which its last row is sought.
-  const bool is_bound = end == std::string_view::npos && key.ends_with('\1');
-  std::uint64_t abbreviation = 0;
-  if (end != std::string_view::npos || is_bound) {
-    const auto listed =
-        std::ranges::find(collections_, key.substr(0, std::min(end, key.size() - 1)), &Collection::name);
-    if (listed == collections_.end()) return unlisted_collection << abbreviated_bits;
-    abbreviation = static_cast<std::uint64_t>(listed - collections_.begin()) + 1;
-    if (is_bound) return ((abbreviation + 1) << abbreviated_bits) - 1;
-    key.remove_prefix(end + 1);
-  }
-  for (std::size_t index = 0; index < abbreviated_bits / 8; ++index)
-    abbreviation = abbreviation << 8 | (index < key.size() ? static_cast<unsigned char>(key[index]) : 0U);
-  return abbreviation;
+// --- Reading
+
+// Whether the tree has all rows from this item to the entity's next one. Null stands for the entity's start.
+bool Rows::is_known(Row* before) const {
+  return before == nullptr ? !has_holes() : !used(before)->flags.has_hole;
 }
 
-void Rows::add_collection(std::string_view key) {
-  const std::size_t end = key.find('\0');
-  if (end != std::string_view::npos && collections_.size() < collections_max)
-    collections_.push_back({std::string(key.substr(0, end))});
+// A miss in a hole leaves a bound, so the `put` that usually follows needs no second read.
+Row* Rows::find(std::string_view entity, std::string_view key) {
+  Row* floor = tree_.floor(entity, key);
+  if (floor != nullptr && floor->key() == key) return used(floor)->flags.is_bound ? nullptr : floor;
+  if (!has_holes() || is_known(floor) || key.size() > SHOAL_ROW_KEY_BYTES_MAX) return nullptr;
+  bound_at(entity, key);
+  if (write_back_.is_erasing(entity)) return nullptr;
+  std::string stored = stored_key(options_.table, entity, key);
+  std::optional<std::string> value = options_.store->row(stored);
+  return value ? load({std::move(stored), std::move(*value)}) : nullptr;
 }
 
-// Returns null if the row is in no listed collection.
-Rows::Collection* Rows::collection_of(std::uint64_t abbreviation, const Row& row) {
-  const std::uint64_t index = collection_in(abbreviation) - 1;
-  return index < collections_.size() && row.key().size() > collections_[index].name.size() &&
-                 row.key()[collections_[index].name.size()] == '\0'
-             ? &collections_[index]
-             : nullptr;
-}
-
-// A position in the order of the rows. It makes the bounds for the tree. Until there is a collision, the
-// bounds take an equal hash for an equal id, so the caller must check the item that it has found.
-struct Rows::Place {
-  Place(const Rows& rows, std::string_view of, std::string_view at)
-      : hash(XXH3_64bits(of.data(), of.size())),
-        abbreviation(rows.abbreviate(at)),
-        entity(of),
-        key(at),
-        compares_ids(rows.has_collision_) {}
-
-  bool has_entity(const Item* item) const {
-    return item != nullptr && item->hash == hash && item->row->entity() == entity;
-  }
-  int compare_entity(const Item& item) const {
-    if (item.hash != hash) return item.hash < hash ? -1 : 1;
-    return compares_ids ? item.row->entity().compare(entity) : 0;
-  }
-  int compare(const Item& item) const {
-    if (const int order = compare_entity(item); order != 0) return order;
-    const std::uint64_t collection = collection_in(abbreviation);
-    if (item.abbreviation != abbreviation && collection_in(item.abbreviation) == collection &&
-        collection != unlisted_collection)
-      return item.abbreviation < abbreviation ? -1 : 1;
-    return item.row->key().compare(key);
-  }
-  auto before() const {
-    return [this](const Item& item) { return compare(item) < 0; };
-  }
-  auto through() const {
-    return [this](const Item& item) { return compare(item) <= 0; };
-  }
-  auto through_entity() const {
-    return [this](const Item& item) { return compare_entity(item) <= 0; };
-  }
-
-  std::uint64_t hash;
-  std::uint64_t abbreviation;
-  std::string_view entity;
-  std::string_view key;
-  bool compares_ids;
-};
-
-Row* Rows::find(std::string_view entity, std::string_view key) const {
-  if (last_found_ != nullptr && last_found_->key() == key && last_found_->entity() == entity)
-    return last_found_;
-  const Place place(*this, entity, key);
-  const Item* item = tree_.last_within(place.through());
-  if (!place.has_entity(item) || item->row->key() != key) return nullptr;
-  last_found_ = item->row;
-  return item->row;
-}
-
-const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek seek) const {
+const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek seek) {
   if (seek == SHOAL_SEEK_EQUAL) return find(entity, key);
-  const Place place(*this, entity, key);
-  const Item* item = seek == SHOAL_SEEK_BEFORE  ? tree_.last_within(place.before())
-                     : seek == SHOAL_SEEK_AFTER ? tree_.first_beyond(place.through())
-                                                : tree_.first_beyond(place.before());
-  if (!place.has_entity(item)) return nullptr;
-  last_found_ = item->row;
-  return item->row;
+  if (!has_holes()) [[likely]]
+    return used(tree_.seek(entity, key, seek));
+  key = key.substr(0, SHOAL_ROW_KEY_BYTES_MAX + 1);  // which sorts alike, and fits into a bound
+  return seek == SHOAL_SEEK_BEFORE ? previous(entity, key) : next(entity, key, seek);
 }
 
-void Rows::for_each_entity(std::uint64_t hash_min, const VisitEntity& visit) const {
-  const Item* item = tree_.first_beyond([hash_min](const Item& other) { return other.hash < hash_min; });
-  while (item != nullptr && visit(item->hash, item->row->entity())) {
-    const Place place(*this, item->row->entity(), {});
-    item = tree_.first_beyond(place.through_entity());
+const Row* Rows::next(std::string_view entity, std::string_view key, shoal_seek seek) {
+  while (!has_failed()) {
+    Row* floor = tree_.floor(entity, key);
+    const bool is_at_key = floor != nullptr && floor->key() == key;
+    if (is_at_key && seek == SHOAL_SEEK_AT_OR_AFTER && !floor->flags.is_bound) return used(floor);
+    if (!is_known(floor)) {
+      read_after(entity, key, is_at_key && !key.empty() ? next_read_rows : first_read_rows);
+      continue;
+    }
+    Row* found = tree_.seek(entity, key, SHOAL_SEEK_AFTER);
+    if (found == nullptr || !found->flags.is_bound) return used(found);
+    key = sought_.assign(found->key());
+    if (!found->flags.has_hole) tree_.erase(*found);  // there is no hole on either side
+  }
+  return nullptr;
+}
+
+const Row* Rows::previous(std::string_view entity, std::string_view key) {
+  Row* passed = nullptr;  // a bound without a hole
+  while (!key.empty() && !has_failed()) {
+    Row* found = tree_.seek(entity, key, SHOAL_SEEK_BEFORE);
+    if (!is_known(found)) {
+      // One forward read usually gets all rows of an entity, and is the faster kind.
+      const bool is_cold = found == nullptr && tree_.seek(entity, key, SHOAL_SEEK_AT_OR_AFTER) == nullptr;
+      if (is_cold) read_after(entity, {}, first_read_rows);
+      if (!is_cold)
+        read_before(entity, key, tree_.find(entity, key) != nullptr ? next_read_rows : first_read_rows);
+      continue;
+    }
+    if (passed != nullptr) tree_.erase(*passed);
+    if (!found->flags.is_bound) return found;
+    passed = found;
+    key = sought_.assign(found->key());
+  }
+  return nullptr;
+}
+
+// Reads rows from the hole that contains or follows the key. A hole has no dirty rows, so nothing is merged.
+void Rows::read_after(std::string_view entity, std::string_view key, std::size_t count) {
+  const bool has_item = tree_.find(entity, key) != nullptr;
+  const Row* end = tree_.seek(entity, key, SHOAL_SEEK_AFTER);
+  std::string from = stored_key(options_.table, entity, key);
+  const journal::ScannedRows found =
+      read(entity, {.from = has_item ? key_after(std::move(from)) : std::move(from),
+                    .to = end != nullptr ? stored_key(options_.table, entity, end->key())
+                                         : entity_end(options_.table, entity),
+                    .count_max = count,
+                    .bytes_max = hole_read_bytes_max});
+  bound_at(entity, key).flags.has_hole = false;
+  for (const journal::StoredRow& stored : found.rows) load(stored);
+  if (!found.is_end) bound_at(entity, view_of(found.rows.back()).key).flags.has_hole = true;
+}
+
+// Likewise for the hole that contains or precedes the key.
+void Rows::read_before(std::string_view entity, std::string_view key, std::size_t count) {
+  const bool has_item = tree_.find(entity, key) != nullptr;
+  Row* begin = tree_.seek(entity, key, SHOAL_SEEK_BEFORE);
+  std::string to = stored_key(options_.table, entity, key);
+  const journal::ScannedRows found =
+      read(entity, {.from = begin != nullptr ? key_after(stored_key(options_.table, entity, begin->key()))
+                                             : stored_key(options_.table, entity, {}),
+                    .to = has_item ? std::move(to) : key_after(std::move(to)),
+                    .is_descending = true,
+                    .count_max = count,
+                    .bytes_max = hole_read_bytes_max});
+  bound_at(entity, key);
+  for (const journal::StoredRow& stored : found.rows) load(stored);
+  const std::string_view first = !found.is_end      ? view_of(found.rows.back()).key
+                                 : begin != nullptr ? begin->key()
+                                                    : std::string_view();
+  if (first != key) bound_at(entity, first).flags.has_hole = false;
+}
+
+journal::ScannedRows Rows::read(std::string_view entity, const journal::RowScan& scan) const {
+  return write_back_.is_erasing(entity) ? journal::ScannedRows{} : options_.store->scan(scan);
+}
+
+// Returns null if the row is obsolete. A row that replaces a bound keeps its hole; any other has none.
+Row* Rows::load(const journal::StoredRow& stored) {
+  const RowView view = view_of(stored);
+  if (write_back_.is_obsolete(stored.key, view)) return nullptr;
+  Row& row = tree_.put(view);
+  row.flags = {.has_hole = row.flags.has_hole, .is_stored = true};
+  if (options_.index != nullptr) options_.index->loaded(row);
+  return &row;
+}
+
+// Returns the item with this key. If there is none, inserts a bound with a hole.
+Row& Rows::bound_at(std::string_view entity, std::string_view key) {
+  if (Row* item = tree_.find(entity, key)) return *item;
+  Row& bound = tree_.put({entity, key});
+  bound.flags = {.is_bound = true, .has_hole = true};
+  return bound;
+}
+
+void Rows::for_each_entity(std::uint64_t hash_min, const VisitEntity& visit) {
+  std::string from = table_begin(options_.table);
+  append_big_endian(hash_min, from);
+  std::string id;
+  for (const Row* item = tree_.first_from(hash_min); !has_failed(); item = tree_.first_after(id)) {
+    std::string to =
+        item != nullptr ? stored_key(options_.table, item->entity(), {}) : table_end(options_.table);
+    const journal::ScannedRows stored =
+        has_holes() && from < to ? options_.store->scan({.from = from, .to = std::move(to), .count_max = 1})
+                                 : journal::ScannedRows{};
+    if (stored.rows.empty() && item == nullptr) return;
+    id = stored.rows.empty() ? item->entity() : view_of(stored.rows.front()).entity;
+    // Without a pending deletion, the stored row proves that the entity has rows.
+    const bool has_rows =
+        !has_holes() ||
+        (!stored.rows.empty() && !write_back_.is_obsolete(stored.rows.front().key, {id, {}})) || has(id);
+    if (has_rows && !visit(hash_of(id), id)) return;
+    if (has_holes()) from = entity_end(options_.table, id);
   }
 }
 
-// Whether another id with this hash has rows. Requires: there has been no collision yet.
-bool Rows::collides(const Place& place) const {
-  if (last_found_ != nullptr && last_found_->entity() == place.entity) return false;
-  const Item* first = tree_.first_beyond([&place](const Item& item) { return item.hash < place.hash; });
-  return first != nullptr && first->hash == place.hash && !place.has_entity(first);
-}
+// --- Writing
 
 Row& Rows::put(std::string_view entity, std::string_view key, std::string_view value) {
   Row* old = find(entity, key);
-  if (old != nullptr && old->value_size == value.size()) {
-    if (!value.empty()) std::memmove(old->value_data(), value.data(), value.size());
-    return *old;
-  }
-  Place place(*this, entity, key);
-  Row* made = make(place, value);
   if (old == nullptr) {
-    if (collection_in(place.abbreviation) == unlisted_collection) {
-      add_collection(key);
-      place.abbreviation = abbreviate(key);
-    }
-    if (!has_collision_ && collides(place)) place.compares_ids = has_collision_ = true;
-    tree_.insert(place.before(), {place.hash, place.abbreviation, made});
-    if (Collection* collection = collection_of(place.abbreviation, *made)) ++collection->count;
-  } else {
-    tree_.replace(place.through(), {place.hash, place.abbreviation, made});
-    free(old);
+    counts_.add(key);
+  } else if (old->flags.is_stored) {
+    write_back_.changing(*old);
   }
-  last_found_ = made;
-  return *made;
+  Row& row = tree_.put({entity, key, value});
+  row.flags.is_bound = false;
+  row.flags.is_dirty = true;
+  return row;
 }
 
 void Rows::erase(std::string_view entity, std::string_view key) {
   Row* row = find(entity, key);
   if (row == nullptr) return;
-  const Place place(*this, entity, key);
-  tree_.erase(place.through());
-  if (Collection* collection = collection_of(place.abbreviation, *row)) --collection->count;
-  free(row);
+  counts_.remove(key);
+  if (row->flags.is_stored) write_back_.erasing(*row);
+  // With a hole on one side only, a bound must keep the two sides apart.
+  const bool has_hole = row->flags.has_hole;
+  if (!has_holes() || is_known(tree_.seek(entity, key, SHOAL_SEEK_BEFORE)) != has_hole)
+    return tree_.erase(*row);
+  tree_.put({entity, key}).flags = {.is_bound = true, .has_hole = has_hole};
 }
 
 void Rows::erase(std::string_view entity) {
-  if (size_ == 0 || !has(entity)) return;
-  const Place place(*this, entity, {});
-  tree_.cut(place.before(), place.through_entity());
-  last_found_ = nullptr;
+  if (size() == 0) return;
+  for (std::size_t left = rows_erased_singly_max; write_back_.stored().total() > 0; --left) {
+    const Row* row = seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
+    if (row != nullptr && left == 0) write_back_.erase(entity);
+    if (row == nullptr || left == 0) break;
+    erase(entity, row->key());
+  }
+  tree_.cut(entity);
   free_erased(rows_freed_with_erasure);
 }
 
+// The stored rows among them are counted when they are deleted.
 void Rows::free_erased(std::size_t count) {
-  tree_.drop_garbage(count, [this](const Item& item) {
-    if (Collection* collection = collection_of(item.abbreviation, *item.row)) --collection->count;
-    free(item.row);
+  if (!has_erased()) return;
+  tree_.free_garbage(count, [this](const Row& row) {
+    if (!row.flags.is_bound && !row.flags.is_stored) counts_.remove(row.key());
   });
 }
 
 bool Rows::drop_some() {
-  tree_.cut([](const Item&) { return false; }, [](const Item&) { return true; });
-  last_found_ = nullptr;
-  free_erased(rows_dropped_at_once);
-  return size_ == 0;
+  write_back_.clear();
+  counts_ = {};
+  tree_.cut_all();
+  tree_.free_garbage(rows_dropped_at_once, [](const Row&) {});
+  return !tree_.has_garbage();
 }
 
 void Rows::clear() {
   while (!drop_some()) continue;
-  is_walking_ = false;
+  walk_.reset();
+  walked_ = {};
 }
 
-void Rows::begin_walk() {
-  is_walking_ = true;
-  walked_to_.reset();
-}
+// --- Walking
 
-void Rows::walk(std::size_t bytes, const std::function<void(const Row&)>& visit) {
-  std::optional<Place> from;
-  if (walked_to_) from.emplace(*this, walked_to_->first, walked_to_->second);
-  std::size_t visited = 0;
-  const Row* last = nullptr;
-  const auto is_visited = [&from](const Item& item) { return from && from->compare(item) <= 0; };
-  is_walking_ = !tree_.scan_beyond(is_visited, [&](const Item& item) {
-    visited += bytes_of(*item.row);
-    if (last != nullptr && visited > bytes) return false;
-    last = item.row;
-    visit(*last);
+void Rows::begin_walk() { walk_ = Walk{.expected = size() + counts_.removed()}; }
+
+void Rows::walk(std::size_t bytes, const std::function<void(const RowView&)>& visit) {
+  const std::optional<RowPosition>& from = walk_->last;
+  if (has_holes()) {
+    walked_ =
+        options_.store->scan({.from = from ? key_after(stored_key(options_.table, from->entity, from->key))
+                                           : table_begin(options_.table),
+                              .to = table_end(options_.table),
+                              .count_max = 1 + bytes / 2 / options_.bytes_beside,
+                              .bytes_max = 1 + bytes / 2});
+  }
+  if (has_failed()) return;
+  std::size_t taken = 0;
+  std::optional<RowView> last;
+  const bool is_end = merge(walked_, [&](const RowView& row, bool exists) {
+    taken += tree_.bytes_of(row);
+    if (last && taken > bytes) return false;
+    last = row;
+    if (exists) visit(row);
+    walk_->visited += exists ? 1 : 0;
     return true;
   });
-  if (last != nullptr) walked_to_.emplace(last->entity(), last->key());
+  if (is_end) return end_walk();
+  walk_->last = RowPosition{std::string(last->entity), std::string(last->key)};
+}
+
+// Calls `take(row, exists)` for the stored rows and the tree's items that follow the walk's last row, in
+// order, as far as `stored` reaches. An item hides the stored row. Returns true if it has reached the table's
+// end.
+bool Rows::merge(const journal::ScannedRows& stored,
+                 const std::function<bool(const RowView&, bool)>& take) const {
+  auto next = stored.rows.begin();
+  const auto take_stored = [&](const std::string& end) {
+    for (; next != stored.rows.end() && next->key < end; ++next) {
+      if (!take(view_of(*next), !write_back_.is_obsolete(next->key, view_of(*next)))) return false;
+    }
+    return next != stored.rows.end() || stored.is_end;
+  };
+  const bool has_all_items = tree_.scan(walk_->last, std::nullopt, [&](const Row& item) {
+    if (next != stored.rows.end() || !stored.is_end) {
+      const std::string key = stored_key(options_.table, item.entity(), item.key());
+      if (!take_stored(key)) return false;
+      if (next != stored.rows.end() && next->key == key) ++next;
+    }
+    return take(item.view(), !item.flags.is_bound);
+  });
+  return has_all_items && take_stored(table_end(options_.table));
+}
+
+// A row that the walk has missed would be lost when the log before the checkpoint is deleted.
+void Rows::end_walk() {
+  const std::size_t accounted = walk_->visited + counts_.removed();
+  if (accounted >= walk_->expected || !has_holes() || has_erased() || write_back_.has_erasures())
+    return walk_.reset();
+  options_.store->fail(fmt::format("it has lost {} rows or reminders", walk_->expected - accounted));
 }
 
 bool Rows::write_checkpoint(const CheckpointWriter& writer) {
-  if (!is_walking()) return true;
+  if (!is_walking() || writer.is_light) return true;
   std::vector<journal::Reminder> views;
-  walk(writer.step_bytes, [&views](const Row& row) {
-    views.push_back({row.entity(), row.key(), journal::row_put, row.value()});
+  walk(writer.step_bytes, [&views](const RowView& row) {
+    views.push_back({row.entity, row.key, journal::row_put, row.value});
   });
   if (!views.empty()) writer.append(journal::CheckpointPart{{}, {}, views});
   return !is_walking();
-}
-
-std::size_t Rows::bytes_of(const Row& row) const {
-  return options_.bytes_beside + row.entity_size + row.key_size + row.value_size;
-}
-
-Row* Rows::make(const Place& place, std::string_view value) {
-  SHOAL_ASSERT(place.entity.size() <= UINT16_MAX && place.key.size() <= UINT16_MAX);
-  void* memory = ::operator new(sizeof(Row) + place.entity.size() + place.key.size() + value.size());
-  Row* row = new (memory)
-      Row{static_cast<std::uint16_t>(place.entity.size()), static_cast<std::uint16_t>(place.key.size()),
-          static_cast<std::uint32_t>(value.size())};
-  char* text = static_cast<char*>(memory) + sizeof(Row);
-  for (const std::string_view part : {place.entity, place.key, value})
-    text = std::copy(part.begin(), part.end(), text);
-  ++size_;
-  bytes_ += bytes_of(*row);
-  report_bytes();
-  return row;
-}
-
-void Rows::free(Row* row) {
-  if (options_.on_free) options_.on_free(*row);
-  if (last_found_ == row) last_found_ = nullptr;
-  --size_;
-  bytes_ -= bytes_of(*row);
-  report_bytes();
-  ::operator delete(row);
-}
-
-// The budget never has more than the true size, so memory that is freed is available at once.
-void Rows::report_bytes() {
-  if (options_.budget == nullptr) return;
-  if (bytes_ >= reported_bytes_ && bytes_ < reported_bytes_ + unreported_bytes_max) return;
-  const std::size_t rounded = bytes_ - std::min(bytes_, unreported_bytes_max / 2);
-  options_.budget->bytes_used.fetch_add(rounded - reported_bytes_, std::memory_order_relaxed);  // may wrap
-  if (is_timed_) options_.budget->timed_bytes.fetch_add(rounded - reported_bytes_, std::memory_order_relaxed);
-  reported_bytes_ = rounded;
 }
 
 }  // namespace shoal::engine

@@ -55,8 +55,7 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
 }
 
 bool DurableShards::may_claim(const Shard& shard) const {
-  return !shard.is_preparing() && !shard.recovery().is_fetching() &&
-         have_ended(ctx_.shards.durable(shard).readers);
+  return !shard.is_preparing() && have_ended(ctx_.shards.durable(shard).readers);
 }
 
 // The shard and its partitions get new origin numbers when the shard has recovered.
@@ -73,7 +72,7 @@ void DurableShards::claim(Shard& shard) {
   }
   journal.emits().set_origin(ctx_.origins.add({nullptr, nullptr, &shard}));
   ctx_.shards.durable(shard).in_log = ShardTable::InLog::claimed;
-  journal.claim();
+  journal.claim(journal.has_read_ahead() ? "" : shard.states().find_start().bookmark);
   if (messages_.has_waiting(shard)) ctx_.log->prioritize(journal.log_shard());
 }
 
@@ -214,7 +213,7 @@ bool DurableShards::replay_record(Shard& shard, std::string_view bytes) {
     if (const auto* crashes = std::get_if<journal::Crashes>(&record->body))
       replay_crashes(ctx_, shard, *crashes);
   }
-  shard.recovery().replay(ctx_.turn, *record, journal.joiner().bytes_or(bytes));
+  shard.recovery().replay(ctx_.turn, *record);
   return true;
 }
 
@@ -241,14 +240,13 @@ void DurableShards::end_read(Shard& shard) {
   if (ctx_.log_reads.end(shard.journal()->log_shard())) return;
   shard.journal()->joiner().clear();
   if (shard.is_open()) return shard.recovery().reloaded(ctx_.turn);
-  fetch_or_open(shard);
+  open_when_ready(shard);
 }
 
-// Records that wait for states from the store are replayed one slice per result.
-void DurableShards::fetch_or_open(Shard& shard) {
+// A replicated shard loads its feed in slices, and any shard may wait for a lease.
+void DurableShards::open_when_ready(Shard& shard) {
   if (is_ending_ || !shard.journal()->is_recovering()) return;
   ++recovery_steps_;
-  if (shard.recovery().fetch_deferred(ctx_.deferred_records_max())) return;
   const std::int64_t now_ns = ctx_.steady_ns();
   if (shard.journal()->feed() != nullptr && !shard.load_feed(ctx_.turn)) {
     opening_.emplace(now_ns, shard.journal()->log_shard());
@@ -271,7 +269,7 @@ bool DurableShards::open_due(std::int64_t now_ns) {
   const auto is_due = [&] { return !opening_.empty() && opening_.begin()->first <= now_ns; };
   if (!is_due()) return false;
   do {
-    fetch_or_open(ctx_.shards.at(opening_.extract(opening_.begin()).value().second));
+    open_when_ready(ctx_.shards.at(opening_.extract(opening_.begin()).value().second));
   } while (is_due() && ctx_.steady_ns() < replay_until_ns_);
   return true;
 }
@@ -565,11 +563,7 @@ void DurableShards::states_written(const journal::StatesWritten& outcome) {
 }
 
 void DurableShards::states_read(const journal::StatesRead& outcome) {
-  Shard* shard = shard_in_store(outcome.of);
-  if (shard == nullptr) return;
-  shard->states_fetched(ctx_.turn, outcome);
-  if (!shard->journal()->is_reading_ahead()) return fetch_or_open(*shard);
-  shard->recovery().fetch_deferred(ctx_.deferred_records_max());
+  if (Shard* shard = shard_in_store(outcome.of)) shard->states_fetched(ctx_.turn, outcome);
 }
 
 void DurableShards::states_walked(const journal::StatesWalked& outcome) {

@@ -105,7 +105,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   bool replay_record(Shard& shard, std::string_view bytes);
   bool give_up_unreadable(Shard& shard, const Error& why);
   void end_read(Shard& shard);
-  void fetch_or_open(Shard& shard);
+  void open_when_ready(Shard& shard);
   void drop_reads(journal::LogShard shard);
   bool open_due(std::int64_t now_ns);
   void open(Shard& shard);

@@ -1,19 +1,12 @@
 #include "host/engine/turns/durable_turn.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "host/engine/turns/state_audit.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
-
-namespace {
-
-std::int64_t signed_of(std::size_t number) { return static_cast<std::int64_t>(number); }
-
-}  // namespace
 
 std::string_view DurableTurn::emit_id(std::uint32_t index) {
   id_.assign(numbering_.log);
@@ -92,22 +85,6 @@ void DurableTurn::restart() {
 // `bytes` is the size of a reminder's id, name and content.
 bool DurableTurn::has_capacity(std::size_t bytes) const {
   return bytes_.size() + totals_.reminder_bytes + bytes + logged_row_bytes_beside <= bytes_max();
-}
-
-// Only the last change of each reminder counts.
-bool DurableTurn::exceeds_row_budget(std::string_view entity) const {
-  if (!context_.reminders->is_over_budget()) return false;
-  std::int64_t growth = rows_.growth();
-  std::set<std::string_view> names;
-  for (std::size_t index = changes_.size(); index > 0; --index) {
-    const ReminderChange change = reminder(index - 1);
-    if (!names.insert(change.name).second) continue;
-    if (change.due_ms != journal::reminder_cancelled)
-      growth += signed_of(reminder_bytes(entity, change.name, change.content.size()));
-    if (const auto old = context_.reminders->find(entity, change.name))
-      growth -= signed_of(reminder_bytes(entity, change.name, old->content.size()));
-  }
-  return growth > 0;
 }
 
 void DurableTurn::change_reminder(std::string_view entity, const ReminderChange& change) {

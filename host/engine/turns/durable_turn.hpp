@@ -42,7 +42,7 @@ class DurableTurn {
   };
   // What the shard lends to a turn. The objects must outlive the turn.
   struct Context {
-    const Reminders* reminders = nullptr;
+    Reminders* reminders = nullptr;
     // Limits the turn's events and reminders, and its tells. The recorder limits the sum of all effects.
     std::size_t bytes_max = 0;
     // The shard's unacknowledged tells, whose hard limit applies to the turn; null if the turn is exempt.
@@ -139,8 +139,6 @@ class DurableTurn {
   RowChanges& rows() { return rows_; }
   const RowChanges& rows() const { return rows_; }
   bool changes_rows_or_reminders() const { return rows_.size() + changes_.size() > 0; }
-  // Whether the host's memory for rows and reminders is full, and the turn's changes together need more.
-  bool exceeds_row_budget(std::string_view entity) const;
   // An upper bound on the size of the rows and reminders in a log record.
   std::size_t row_and_reminder_bytes() const { return rows_.bytes() + totals_.reminder_bytes; }
   // The size of the events, rows and reminders.

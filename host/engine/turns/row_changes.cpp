@@ -48,10 +48,7 @@ std::optional<std::size_t> RowChanges::prepare(std::string_view entity, std::str
   if (other_bytes > bytes_max_ || value_size > bytes_max_ - other_bytes) return std::nullopt;
   bytes_ = other_bytes + value_size;
   if (is_listed) return old->mark;
-  if (entries_.empty()) {
-    entity_ = entity;
-    rows_bytes_before_ = rows_->bytes();
-  }
+  if (entries_.empty()) entity_ = entity;
   entries_.push_back({text_.size(), key.size(), std::nullopt, nullptr});
   text_.append(key);
   if (old != nullptr) {
@@ -79,7 +76,7 @@ void RowChanges::restore() {
   for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
     const std::string_view key = text.substr(entry->at, entry->key_size);
     if (const auto size = entry->earlier_size) {
-      rows_->put(entity_, key, text.substr(entry->at + key.size(), *size));
+      rows_->restore(entity_, key, text.substr(entry->at + key.size(), *size));
     } else {
       rows_->erase(entity_, key);
     }

@@ -29,7 +29,7 @@ class RowChanges {
   // `rows` must outlive the turn. `bytes_max` limits `bytes()`. Requires: there are no changes.
   void begin(Rows& rows, std::size_t bytes_max);
   // Null before the first `begin`.
-  const Rows* rows() const { return rows_; }
+  Rows* rows() const { return rows_; }
 
   // Both functions return TOO_LARGE at the turn's limit, and `erase` returns NOT_FOUND if there is no such
   // row. `entity` is the same throughout a turn.
@@ -47,11 +47,6 @@ class RowChanges {
   }
   // An upper bound on the size of the changes in a log record.
   std::size_t bytes() const { return bytes_; }
-  // How much more memory the rows take than before the turn.
-  std::int64_t growth() const {
-    if (entries_.empty()) return 0;
-    return static_cast<std::int64_t>(rows_->bytes()) - static_cast<std::int64_t>(rows_bytes_before_);
-  }
   // The size of the inserted rows, minus that of the erased ones. A row that is replaced does not count.
   std::int64_t added_bytes() const {
     std::int64_t bytes = 0;
@@ -88,7 +83,6 @@ class RowChanges {
   Rows* rows_ = nullptr;
   std::size_t bytes_max_ = 0;
   std::size_t bytes_ = 0;
-  std::size_t rows_bytes_before_ = 0;
   std::string entity_;
   std::vector<Entry> entries_;
   std::string text_;

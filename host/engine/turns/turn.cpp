@@ -86,20 +86,6 @@ void Turn::restart() {
   reset();
 }
 
-// The check follows the handler, so that a turn which adds one row and erases another can run. A reminder
-// or an alarm always runs, because that is how rows expire. So does a stop message, which cannot wait.
-shoal_status Turn::check_row_budget() {
-  const bool is_stop_message =
-      abi_.phase == SHOAL_PHASE_RECEIVE && message() == nullptr && abi_.record == nullptr;
-  exceeds_row_budget_ = abi_.phase != SHOAL_PHASE_REMINDER && abi_.phase != SHOAL_PHASE_ALARM &&
-                        !is_stop_message && !erases() &&
-                        durable_->exceeds_row_budget(to_view(abi_.entity_id));
-  if (!exceeds_row_budget_) return SHOAL_STATUS_OK;
-  explain_delay(
-      "the host's memory for rows and reminders is full: raise node.row_memory_percent or the memory limit");
-  return SHOAL_STATUS_RETRY;
-}
-
 // Stashed input is judged when it runs again. A handler may fail because it has found no window.
 bool Turn::turns_out_late(shoal_status status) {
   const bool has_ended = status == SHOAL_STATUS_OK || (status == SHOAL_STATUS_FAILED && !is_delayed_);

@@ -123,7 +123,7 @@ class Turn {
   // Requires: `is_behind()`.
   bool runs_if_late() const { return if_late_ == journal::Behind::IfLate::run; }
   // Whether the outcome was RETRY because the input is late.
-  bool is_late() const { return verdict_ == Verdict::late; }
+  bool is_late() const { return verdict_ == Verdict::late && !is_void_; }
   // The event time of the turn's tells and asks. In a timed type, it has to be one that holds the watermark.
   std::int64_t sent_time_ms() const {
     if (abi_.timing != SHOAL_TIMING_UNTIMED) return abi_.event_time_ms;
@@ -214,13 +214,16 @@ class Turn {
   bool is_delayed() const { return is_delayed_; }
   // Returns the outcome of a handler that has returned `status`.
   shoal_status outcome(shoal_status status) {
-    if (is_behind() && turns_out_late(status)) [[unlikely]]
+    if (is_void_ || (is_behind() && turns_out_late(status))) [[unlikely]]
       return SHOAL_STATUS_RETRY;
-    if (status != SHOAL_STATUS_OK) return is_delayed_ ? shoal_status{SHOAL_STATUS_RETRY} : status;
-    return durable_ != nullptr && durable_->changes_rows_or_reminders() ? check_row_budget() : status;
+    return status != SHOAL_STATUS_OK && is_delayed_ ? shoal_status{SHOAL_STATUS_RETRY} : status;
   }
-  // Whether the outcome was RETRY because the host's memory for rows and reminders is full.
-  bool exceeds_row_budget() const { return exceeds_row_budget_; }
+  // Called when a read of the state store has failed. The turn is retried whatever its handler returns, so it
+  // is neither a failure nor late.
+  void discard_for_store() {
+    explain_delay(why_store_failed);
+    is_void_ = true;
+  }
 
   const shoal_turn* abi() const { return &abi_; }
   const Options& options() const { return options_; }
@@ -287,7 +290,6 @@ class Turn {
 
   void copy_call(const Turn& other);
   void reset();
-  shoal_status check_row_budget();
   void accept() {
     if (verdict_ == Verdict::open) verdict_ = Verdict::accepted;
   }
@@ -346,7 +348,7 @@ class Turn {
   bool holds_record_ = false;
   bool has_explanation_ = false;  // `error_` is from `explain_refusal`
   bool is_delayed_ = false;
-  bool exceeds_row_budget_ = false;
+  bool is_void_ = false;
   bool has_plain_tells_ = false;
   bool has_sent_request_ids_ = false;
 };
@@ -366,7 +368,7 @@ inline void Turn::reset() {
   holds_record_ = false;
   has_explanation_ = false;
   is_delayed_ = false;
-  exceeds_row_budget_ = false;
+  is_void_ = false;
 }
 
 [[gnu::always_inline]] inline void Turn::begin(ShardId shard, const Input& input) {

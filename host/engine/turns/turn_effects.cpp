@@ -224,11 +224,18 @@ struct TurnEffects {
     return has_rows ? SHOAL_STATUS_OK : SHOAL_STATUS_UNSUPPORTED;
   }
 
+  // A failed read must not pass for a missing row.
+  static shoal_status unless_store_failed(const shoal_turn* abi, shoal_status status) {
+    if (!of(abi).durable_->rows().rows()->has_failed()) return status;
+    of(abi).discard_for_store();
+    return SHOAL_STATUS_FAILED;
+  }
+
   static shoal_status row_seek(const shoal_turn* abi, shoal_bytes key, shoal_seek seek, shoal_row* row) {
     if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_SEEK); status != SHOAL_STATUS_OK) return status;
     if (seek > SHOAL_SEEK_BEFORE) return SHOAL_STATUS_INVALID_ARGUMENT;
     const Row* found = of(abi).durable_->rows().rows()->seek(to_view(abi->entity_id), to_view(key), seek);
-    if (found == nullptr) return SHOAL_STATUS_NOT_FOUND;
+    if (found == nullptr) return unless_store_failed(abi, SHOAL_STATUS_NOT_FOUND);
     *row = {to_bytes(found->key()), to_bytes(found->value())};
     return SHOAL_STATUS_OK;
   }
@@ -242,7 +249,7 @@ struct TurnEffects {
 
   static shoal_status row_erase(const shoal_turn* abi, shoal_bytes key) {
     if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_ERASE); status != SHOAL_STATUS_OK) return status;
-    return of(abi).durable_->rows().erase(to_view(abi->entity_id), to_view(key));
+    return unless_store_failed(abi, of(abi).durable_->rows().erase(to_view(abi->entity_id), to_view(key)));
   }
 
   static shoal_status passivate(const shoal_turn* turn) {

@@ -24,7 +24,8 @@ constexpr std::size_t negligible_copies_divisor = 8;
 bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   ShardJournal& journal = *context_.journal;
   // A closing shard may have ended an entity that waited for its reload, whose state only the log has.
-  if (unrecovered_.needs_whole_log() || context_.flags().is_closing) return false;
+  if (unrecovered_.needs_whole_log() || context_.flags().is_closing || journal.store().has_failed())
+    return false;
   // Erasures add little to the log, so they alone would never free the space of the erased entities.
   if (2 * state_count() < progress_.state_count_max) journal.checkpoint().request_smaller();
   if (journal.checkpoint().is_due()) {
@@ -48,7 +49,7 @@ void EntityCheckpoint::begin_pass(const Check* check) {
   progress_.block_end = entities_.block_count();
   const std::size_t negligible =
       context_.journal->checkpoint().interval_bytes_min() / log_bytes_per_copy / negligible_copies_divisor;
-  const std::size_t copies_max = std::max(negligible, states_.ledger().in_store_min() / 2);
+  const std::size_t copies_max = std::max(negligible, states_.ledger().stored_count() / 2);
   if (check == nullptr && entities_.size() > copies_max) progress_.target = Target::log;
 }
 
@@ -57,7 +58,7 @@ void EntityCheckpoint::begin_pass(const Check* check) {
 std::size_t EntityCheckpoint::state_count() const {
   const StoredStates& stored = states_.ledger();
   if (!stored.has_store()) return entities_.size() + stored.size();
-  return std::max<std::size_t>(stored.in_store_min(), progress_.target == Target::log ? entities_.size() : 0);
+  return std::max<std::size_t>(stored.stored_count(), progress_.target == Target::log ? entities_.size() : 0);
 }
 
 void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
@@ -65,7 +66,7 @@ void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
   std::size_t appended = 0;
   const std::uint32_t block_end = std::min(progress_.block_end, entities_.block_count());
   for (; appended < bytes && progress_.block < block_end; ++progress_.block) {
-    const Entity* entity = entities_.in_block(progress_.block);
+    Entity* entity = entities_.in_block(progress_.block);
     appended += entity == nullptr ? free_block_bytes
                                   : snapshots_.append_active(*entity, progress_.target) +
                                         entity->id().size() + snapshot_bytes_beside;
@@ -94,6 +95,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
     progress_.step = Step::settling;
     progress_.puts = states_.ledger().puts();
     progress_.in_store_min = states_.ledger().in_store_min();
+    progress_.erasures = states_.ledger().erasures();
     if (states_.ledger().has_store()) states_.ledger().track_erasures();
     if ((check != nullptr || progress_.target == Target::log) && states_.ledger().has_store())
       states_.ledger().track_puts();
@@ -115,6 +117,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
   if (progress_.step == Step::appended) return true;
   if (progress_.step != Step::walking) {
     progress_.step = Step::walking;
+    states_.ledger().prune_tracking();
     states_.walk(bytes);
   }
   return false;
@@ -124,10 +127,14 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   if (progress_.step != Step::walking) return;
   progress_.walked += outcome.states.size();
   // A state that the scan misses would be lost when the log before the checkpoint is deleted.
-  const std::size_t accounted = progress_.walked + states_.ledger().tracked_erasures();
+  const std::size_t accounted = progress_.walked + (states_.ledger().erasures() - progress_.erasures);
   if (outcome.is_end && accounted < progress_.in_store_min) {
     return states_.discard_store(
         fmt::format("{} of {} states", progress_.in_store_min - accounted, progress_.in_store_min));
+  }
+  if (outcome.is_end && !states_.ledger().knows_ids()) {
+    states_.ledger().recount(progress_.walked);
+    progress_.state_count_max = 0;  // it was an estimate
   }
   progress_.step = Step::walked;
   progress_.chunk = outcome.states;

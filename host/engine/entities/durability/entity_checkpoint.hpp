@@ -70,6 +70,7 @@ class EntityCheckpoint {
     // and the scan waits until they have all been sent to the store.
     std::uint64_t puts = 0;
     std::size_t in_store_min = 0;  // the scan has to find at least this many states
+    std::uint64_t erasures = 0;    // StoredStates::erasures when the scan began
     std::size_t walked = 0;
     std::vector<journal::ReadState> chunk;  // states from the scan that remain to be written
     bool is_last_chunk = false;

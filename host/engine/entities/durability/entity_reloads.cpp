@@ -21,14 +21,24 @@ bool EntityReloads::is_due() const {
          (!stored.has_store() || context_.shared_state->is_store_stuck || stored.given_out(puts_));
 }
 
-// The log may begin with an erased entity that had the same id, whose events must not be applied to an
-// unwritten state of its successor. A tombstone therefore holds that state's place in the write order.
-void EntityReloads::start() {
+journal::ReadFrom EntityReloads::start() {
   reloading_.swap(to_reload_);
   is_reading_ = std::exchange(is_pending_, false);
+  StoredStates& stored = states_.ledger();
+  const journal::ResumePoint& point = states_.resume_point();
   for (const std::string& id : reloading_) {
-    if (states_.ledger().find(id)) states_.ledger().put_tombstone(id, hash_of(id), StoredStates::held);
+    const std::uint64_t hash = hash_of(id);
+    const journal::SharedState unwritten = stored.find(id);
+    if (!point.is_set()) {
+      // The log may begin with an erased entity that had the same id, whose events must not be applied to an
+      // unwritten state of its successor. A tombstone therefore holds that state's place in the write order.
+      if (unwritten) stored.put_tombstone(id, hash, StoredStates::held);
+    } else if (const auto base = unwritten ? std::optional(*unwritten) : states_.read_now(id, hash)) {
+      // As in a recovery, such an erasure is in the log's tail, and discards whatever precedes it.
+      stored.put(base->view(), hash, StoredStates::held);
+    }
   }
+  return point.is_set() ? journal::ReadFrom{point.begin, point.bookmark} : journal::Sequence{1};
 }
 
 void EntityReloads::finish(const std::function<void(const std::string&)>& reloaded) {

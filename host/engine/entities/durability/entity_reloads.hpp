@@ -32,8 +32,8 @@ class EntityReloads {
   // Whether a reload may start. During a reload, the entities' states are not written to the state store (the
   // local cache on disk). The next reload waits until those delayed writes have been issued.
   bool is_due() const;
-  // Called before the log is read for the waiting entities.
-  void start();
+  // Called before the log is read for the waiting entities. Returns where that read has to start.
+  journal::ReadFrom start();
   // Whether the current reload includes this entity.
   bool includes(std::string_view id) const { return reloading_.contains(std::string(id)); }
   // Ends the reload, and calls `reloaded` with the id of each entity that the reload included.

@@ -1,6 +1,7 @@
 #include "host/engine/entities/durability/entity_snapshots.hpp"
 
 #include <string>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -8,8 +9,10 @@
 
 namespace shoal::engine {
 
+// An entity in the table is asked about again after its message has been dequeued, and needs the same answer.
 bool EntitySnapshots::is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const {
-  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (entity == nullptr) return states_.ledger().may_be_in_store(id, hash);
+  const Attachment* attachment = entities_.attachment_of(*entity);
   return (attachment == nullptr || attachment->returned == nullptr) && states_.ledger().is_in_store(id, hash);
 }
 
@@ -44,6 +47,7 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
   ShardEntities::durable(entity) = {};
   const journal::SharedState stored = state_at_hand(entity);
   if (Attachment* attachment = entities_.attachment_of(entity)) attachment->returned.reset();
+  ShardEntities::durable(entity).is_uncounted = stored == nullptr;
   if (stored == nullptr) return std::nullopt;
   const shoal_status status = context_.type_of(entity).behaviour.load(
       ShardEntities::slot(entity), stored->version, to_bytes(std::string_view(stored->bytes)));
@@ -74,17 +78,24 @@ bool EntitySnapshots::is_changed(const Turn& turn, const Entity& entity) {
   return ShardEntities::durable(entity).differs_from(state_hash(bytes, behaviour.state_version()));
 }
 
+// Requires: `save` has succeeded for the entity.
+journal::StoredState EntitySnapshots::saved(const Entity& entity) const {
+  return {entity.id(),
+          ShardEntities::durable(entity).revision,
+          context_.type_of(entity).behaviour.state_version(),
+          {reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size()}};
+}
+
+void EntitySnapshots::store_saved(Entity& entity, std::uint64_t needs) {
+  if (std::exchange(ShardEntities::durable(entity).is_uncounted, false)) states_.ledger().count_new();
+  states_.retain(saved(entity), entity.hash(), needs);
+}
+
 void EntitySnapshots::retain(Turn& turn, Entity& entity) {
   const DurableState& state = ShardEntities::durable(entity);
   if (state.revision == 0) return;  // it has nothing in the log
   if (!states_.retains()) return;
-  if (save(entity)) {
-    return states_.retain({entity.id(),
-                           state.revision,
-                           context_.type_of(entity).behaviour.state_version(),
-                           {reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size()}},
-                          entity.hash(), StoredStates::not_appended);
-  }
+  if (save(entity)) return store_saved(entity, StoredStates::not_appended);
   unrecovered_.keep_whole_log(entity.id(), state.revision);
   turn.set_error("`save` failed");
   unrecovered_.add(turn, entity.id(), with_another_module("its state could not be saved when it stopped"));
@@ -117,19 +128,19 @@ bool EntitySnapshots::retain_copy(const Entity& entity) {
   return true;
 }
 
-std::size_t EntitySnapshots::append_active(const Entity& entity, Target target) {
+void EntitySnapshots::erase(std::string_view id, std::uint64_t hash) {
+  const Entity* entity = entities_.find(id, hash);
+  // The tombstone lowers the count.
+  if (entity != nullptr && ShardEntities::durable(*entity).is_uncounted) states_.ledger().count_new();
+  states_.erase(id, hash);
+}
+
+std::size_t EntitySnapshots::append_active(Entity& entity, Target target) {
   const WatchedState watch = context_.watched_state(entity.id());
-  const DurableState& state = ShardEntities::durable(entity);
-  if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
-  const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
-  const std::uint32_t version = context_.type_of(entity).behaviour.state_version();
-  const journal::StoredState snapshot{entity.id(), state.revision, version, bytes};
-  if (target == Target::log) {
-    append(snapshot);
-  } else {
-    append(snapshot, entity.hash());
-  }
-  return bytes.size();
+  if (!entities_.is_active(entity) || ShardEntities::durable(entity).revision == 0 || !save(entity)) return 0;
+  if (target != Target::store) append(saved(entity));
+  if (target != Target::log && states_.ledger().has_store()) store_saved(entity, context_.journal->needed());
+  return snapshot_.size();
 }
 
 void EntitySnapshots::append(const journal::StoredState& state) {

@@ -29,7 +29,7 @@ class EntitySnapshots {
         switches_(switches) {}
 
   // Whether the entity's state has to be read from the state store (the local RocksDB cache) before the
-  // entity can run. `entity` may be null.
+  // entity can run. `entity` may be null, and the read may then find nothing.
   bool is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const;
   // Requests the state from the store, and queues the entity's messages meanwhile. Inserts the entity if
   // `entity` is null.
@@ -56,12 +56,12 @@ class EntitySnapshots {
   // Like `retain_staged`, for that copy.
   bool retain_copy(const Entity& entity);
   // Deletes the passivated state of an entity whose erasure is in the current batch.
-  void erase(std::string_view id, std::uint64_t hash) { states_.erase(id, hash); }
+  void erase(std::string_view id, std::uint64_t hash);
 
-  // Appends a snapshot of the entity's object to the log, and returns the size of the state. Returns 0 if the
-  // entity has no object, or has never written to the log.
-  enum class Target : std::uint8_t { log, log_and_store };
-  std::size_t append_active(const Entity& entity, Target target);
+  // Writes a snapshot of the entity's object to the target, and returns the size of the state. Returns 0 if
+  // the entity has no object, or has never written to the log.
+  enum class Target : std::uint8_t { log, log_and_store, store };
+  std::size_t append_active(Entity& entity, Target target);
   void append(const journal::StoredState& state);
   // Appends a passivated entity's state, during a module replacement, in a form that the remaining generation
   // can load. If that is not possible, adds the entity to `stuck`.
@@ -74,6 +74,8 @@ class EntitySnapshots {
 
  private:
   bool save(const Entity& entity);
+  journal::StoredState saved(const Entity& entity) const;
+  void store_saved(Entity& entity, std::uint64_t needs);
   void append(const journal::StoredState& state, std::uint64_t hash);
 
   const ShardContext& context_;

@@ -42,8 +42,9 @@ void Expiry::step(Turn& turn, Sweep& sweep, std::size_t erasures_max) {
 // Waiting input may be about to change the entity. A parked or unreadable entity cannot change, however much
 // input it gets, and the operator may need its state. An alarm stands for a result that is still owed.
 bool Expiry::is_in_use(std::string_view id) const {
-  const Reminders& reminders = context_.journal->reminders();
+  Reminders& reminders = context_.journal->reminders();
   if (!reminders.are_alarms_dormant() && reminders.find(id, alarm_name)) return true;
+  if (context_.journal->store().has_failed()) return true;
   if (unrecovered_.find(id) != nullptr || context_.guard().is_parked(id) ||
       context_.memory->failures.is_parked(id))
     return true;

@@ -8,13 +8,15 @@
 #include <variant>
 
 #include "host/modules/logged_error.hpp"
-#include "journal/record_codec.hpp"
-#include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
 
 namespace {
+
+// A recovery from a light checkpoint passes few ids, but a changed partitioner misplaces at least half of
+// all.
+constexpr std::size_t placement_sample_size = 64;
 
 // `revision` is the one that the event made.
 std::string why_not_applied(const modules::EntityType& type, const journal::Event& event,
@@ -30,8 +32,8 @@ std::string why_not_applied(const modules::EntityType& type, const journal::Even
 
 }  // namespace
 
-void Recovery::replay(Turn& turn, const journal::Record& record, std::string_view bytes) {
-  if (!is_abandoned()) replay_entities(turn, record, bytes);
+void Recovery::replay(Turn& turn, const journal::Record& record) {
+  if (!is_abandoned()) replay_entities(turn, record);
   if (context_.is_open()) return;
   ShardJournal& journal = *context_.journal;
   if (const auto* turn_record = std::get_if<journal::TurnRecord>(&record.body)) {
@@ -49,8 +51,11 @@ void Recovery::replay(Turn& turn, const journal::Record& record, std::string_vie
   }
 }
 
-void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes) {
-  states_.note_replayed(record.header.sequence);
+void Recovery::replay_entities(Turn& turn, const journal::Record& record) {
+  states_.note_replayed(record.header);
+  if (states_.is_resumed() && !std::exchange(is_sampled_, true)) [[unlikely]] {
+    for (const std::string& id : context_.journal->store().sample(placement_sample_size)) check_placement(id);
+  }
   if (context_.journal->has_read_ahead()) replay_checkpoint(record);
   for (const std::string_view id : journal::erased_by(record.body)) replay_erasure(id, record);
   const bool is_in_store = states_.is_in_stored_checkpoint(record);
@@ -59,6 +64,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
     if (is_in_store) {
       states_.ledger().note_in_store(state.entity);
     } else if (is_replayed(state.entity) || supersedes_unreadable(state)) {
+      if (state.revision == 1 && !context_.is_open()) states_.ledger().count_new();
       replay_state(state);
     }
   };
@@ -69,7 +75,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
     } else if (unrecovered_.find(turn_record->entity) != nullptr) {
       if (unrecovered_.logged_revision(turn_record->entity) > 0 && is_wanted(turn_record->entity))
         unrecovered_.keep_whole_log(turn_record->entity, turn_record->revision);
-    } else if (is_wanted(turn_record->entity) && !defer(*turn_record, bytes, record.header.sequence)) {
+    } else if (is_wanted(turn_record->entity)) {
       replay_events(turn, *turn_record);
     }
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
@@ -82,8 +88,9 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
     // A state that has reached the store since the replay began is the same or newer.
     const std::string_view id = snapshot->state.entity;
-    if (checkpoint_ && !is_in_store) return replay_snapshot(snapshot->state);
-    if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
+    if (context_.is_open() || is_in_store) return replay_stored(snapshot->state);
+    if (checkpoint_ || !states_.ledger().knows_ids()) return replay_snapshot(snapshot->state);
+    if (!states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
   }
 }
 
@@ -91,7 +98,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
 void Recovery::replay_checkpoint(const journal::Record& record) {
   if (record.header.kind == journal::RecordKind::checkpoint_begin) {
     checkpoint_ = record.header.sequence;
-    states_.ledger().track_puts();
+    if (states_.ledger().knows_ids()) states_.ledger().track_puts();
   } else if (const auto* end = std::get_if<journal::CheckpointEnd>(&record.body)) {
     const bool is_whole = std::exchange(checkpoint_, std::nullopt) == end->begin;
     states_.ledger().stop_tracking();
@@ -99,17 +106,29 @@ void Recovery::replay_checkpoint(const journal::Record& record) {
   }
 }
 
-// Only a state that has been put since the checkpoint began can be newer than the snapshot. One with the same
-// revision is replaced, because a module replacement may have changed its format.
+// Whether the store has the snapshot's state, or a newer one. One with the same revision may differ, because
+// a module replacement may have changed its format.
+bool Recovery::is_stored(const journal::StoredState& snapshot, std::uint64_t hash) {
+  StoredStates& ledger = states_.ledger();
+  // Only a state that has been put since the checkpoint began can be newer than the snapshot.
+  if (ledger.knows_ids())
+    return ledger.was_put(snapshot.entity, hash) && ledger.is_in_store(snapshot.entity, hash);
+  ledger.stop_tracking();
+  if (ledger.peek(snapshot.entity, hash)) return false;
+  const auto stored = states_.read_now(snapshot.entity, hash);
+  if (!stored) ledger.count_new();
+  return stored && (stored->revision > snapshot.revision || stored->view() == snapshot);
+}
+
 void Recovery::replay_snapshot(const journal::StoredState& state) {
   check_placement(state.entity);
-  if (!is_replayed(state.entity)) return;
+  if (!is_replayed(state.entity) && !supersedes_unreadable(state)) return;
   StoredStates& ledger = states_.ledger();
   const std::uint64_t hash = hash_of(state.entity);
   if (entities_.find(state.entity, hash) != nullptr) {
     replay_state(state);
     if (!ledger.has_store()) return;
-  } else if (ledger.was_put(state.entity, hash) && ledger.is_in_store(state.entity, hash)) {
+  } else if (is_stored(state, hash)) {
     return;
   }
   if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
@@ -130,9 +149,7 @@ void Recovery::replay_erasure(std::string_view id, const journal::Record& record
     states_.ledger().put_recovered({id, 0, 0, {}}, hash);
   }
   unrecovered_.forget(id);
-  const std::string key(id);
-  stateless_.erase(key);
-  if (deferred_ids_.erase(key) > 0) erased_at_.insert_or_assign(key, record.header.sequence);
+  stateless_.erase(std::string(id));
   Entity* entity = entities_.find(id, hash);
   if (entity != nullptr && entities_.is_made(*entity)) {
     const WatchedState watch = context_.watched_state(id);
@@ -181,6 +198,12 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   const std::uint64_t hash = hash_of(record.entity);
   Entity* known = entities_.find(record.entity, hash);
   const bool has_state = known != nullptr && entities_.is_made(*known);
+  // The entity may have been evicted during the replay, or be older than the replay's start.
+  if (!has_state && !context_.is_open() &&
+      (first > 1 || states_.ledger().may_be_in_store(record.entity, hash))) {
+    if (const auto read = states_.read_now(record.entity, hash))
+      states_.ledger().put_recovered(read->view(), hash);
+  }
   const auto stored = has_state ? std::nullopt : states_.ledger().peek(record.entity, hash);
   const std::uint64_t revision = has_state ? ShardEntities::durable(*known).revision
                                  : stored  ? stored->revision
@@ -315,60 +338,8 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
   return entity;
 }
 
-// A record that changes a state which only the store may have waits for it, and so do the entity's later
-// records. An entity that was evicted during the replay may have reached the store since.
-bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes, journal::Sequence sequence) {
-  if (context_.is_open() || !states_.ledger().has_store() || record.events.empty()) return false;
-  if (!deferred_ids_.contains(std::string(record.entity))) {
-    const std::uint64_t hash = hash_of(record.entity);
-    const bool is_first = record.revision == record.events.size();
-    const bool may_be_there =
-        states_.ledger().is_in_store(record.entity, hash) ||
-        (states_.has_stored_checkpoint() && !is_first && !states_.ledger().peek(record.entity, hash));
-    if (!may_be_there || entities_.find(record.entity, hash) != nullptr) return false;
-    deferred_ids_.emplace(record.entity);
-  }
-  deferred_.push_back({std::string(record.entity), std::string(bytes), sequence});
-  return true;
-}
-
-bool Recovery::fetch_deferred(std::size_t records_max) {
-  if (!erased_at_.empty()) {
-    std::erase_if(deferred_, [this](const Deferred& deferred) {
-      const auto erased = erased_at_.find(deferred.entity);
-      return erased != erased_at_.end() && deferred.sequence < erased->second;
-    });
-    erased_at_.clear();
-  }
-  if (deferred_.empty() || is_abandoned()) return false;
-  fetching_ = std::min(deferred_.size(), records_max);
-  // Entities with an object are requested too, because they may be evicted before the result arrives.
-  std::unordered_set<std::string_view> ids;
-  for (std::size_t i = 0; i < fetching_; ++i) ids.insert(deferred_[i].entity);
-  states_.read({ids.begin(), ids.end()});
-  return true;
-}
-
-void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
-  if (is_abandoned()) return;
-  for (const auto& [id, state] : outcome.states) {
-    deferred_ids_.erase(id);
-    if (entities_.find(id, hash_of(id)) != nullptr) continue;
-    const auto known = states_.ledger().peek(id, hash_of(id));
-    if (state != nullptr && (!known || known->revision < state->revision))
-      states_.ledger().put_recovered(state->view(), hash_of(id));
-  }
-  journal::RecordDecoder decoder;
-  for (; fetching_ > 0; --fetching_, deferred_.pop_front()) {
-    const auto record = decoder.decode(deferred_.front().record);
-    SHOAL_ASSERT(record);
-    replay_events(turn, std::get<journal::TurnRecord>(record.value()->body));
-  }
-  if (context_.journal->is_reading_ahead()) unload_reconstructed(turn);
-}
-
 bool Recovery::has_found_all(Turn& turn) {
-  if (is_abandoned()) return false;
+  if (is_abandoned() || context_.journal->store().has_failed()) return false;
   if (!stateless_.empty() && states_.is_store_as_left()) {
     states_.discard_store(fmt::format("the state of entity {}", stateless_.begin()->first));
     return false;
@@ -393,7 +364,9 @@ std::string Recovery::problem() const {
     const auto& [id, parked] = *unrecovered_.all().begin();
     return fmt::format("entity {}: {}", id, parked.reason);
   }
-  if (checkpoint_ || stateless_.empty()) return "";
+  // The store may lack a state because of an erasure that is still to come.
+  if (checkpoint_ || stateless_.empty() || states_.is_store_ahead() || context_.journal->store().has_failed())
+    return "";
   return fmt::format("entity {} has events, but no state precedes them", stateless_.begin()->first);
 }
 
@@ -411,7 +384,7 @@ void Recovery::add_stateless(const Turn& turn) {
 
 void Recovery::reloaded(Turn& turn) {
   // The replayed states are older than their entities were, so they stay held, and never reach the store.
-  if (is_abandoned()) return;
+  if (is_abandoned() || context_.journal->store().has_failed()) return;
   add_stateless(turn);
   reloads_.finish([&](const std::string& id) {
     Entity* entity = entities_.find(id, hash_of(id));
@@ -455,10 +428,7 @@ void Recovery::clear() {
   checkpoint_.reset();
   stateless_.clear();
   to_reconstruct_.clear();
-  deferred_.clear();
-  fetching_ = 0;
-  deferred_ids_.clear();
-  erased_at_.clear();
+  is_sampled_ = false;
 }
 
 }  // namespace shoal::engine

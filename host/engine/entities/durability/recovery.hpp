@@ -2,18 +2,16 @@
 // Recovery rebuilds entities from their shard's log. It rebuilds all entities before the shard opens, and
 // later reloads individual entities whose handlers have failed. The two call sequences are:
 //
-//   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
+//   replay… ─► has_found_all    or    replay… ─► reloaded
 //
 // An instance is owned by the shard and used only on the shard's lane. An entity that cannot apply its log
 // records becomes unreadable (see UnrecoveredEntities).
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "host/engine/entities/durability/entity_reloads.hpp"
@@ -40,15 +38,8 @@ class Recovery {
         switches_(switches),
         life_(life) {}
 
-  // Replays a log record. `bytes` is its encoded form.
-  void replay(Turn& turn, const journal::Record& record, std::string_view bytes);
-  // `replay` defers a log record if it changes a state that only the state store (the local RocksDB cache)
-  // has. This function requests the states for the next `records_max` deferred log records, and returns false
-  // if none is left. Requires: nothing more is replayed until it has returned false.
-  bool fetch_deferred(std::size_t records_max);
-  bool is_fetching() const { return fetching_ > 0; }
-  // Replays the deferred log records whose states have arrived.
-  void states_fetched(Turn& turn, const journal::StatesRead& outcome);
+  // Replays a log record. Waits for the state store if the record changes something that only the store has.
+  void replay(Turn& turn, const journal::Record& record);
   // Whether the shard may open. Returns false if the shard is closing. Also returns false if the store has
   // lost a state on which events in the log depend; the store and the shard are then rebuilt.
   // Requires: all log records have been replayed.
@@ -76,19 +67,13 @@ class Recovery {
   void clear();
 
  private:
-  struct Deferred {
-    std::string entity;
-    std::string record;
-    journal::Sequence sequence;
-  };
-
   // A closing shard is discarding its entities. It neither creates nor reloads entities, and never opens.
   bool is_abandoned() const { return context_.flags().is_closing; }
   std::optional<Side> recorder_of(const journal::TurnRecord& record) const;
   bool avoid_barred(std::string_view id, std::optional<Side>& side) const;
   Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
   Entity* switch_to(Turn& turn, Entity& entity, Side side);
-  void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
+  void replay_entities(Turn& turn, const journal::Record& record);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
   void replay_state(const journal::StoredState& state);
   void replay_checkpoint(const journal::Record& record);
@@ -98,7 +83,7 @@ class Recovery {
   bool is_wanted(std::string_view id) const { return !context_.is_open() || reloads_.includes(id); }
   bool supersedes_unreadable(const journal::StoredState& state);
   bool is_replayed(std::string_view id) const;
-  bool defer(const journal::TurnRecord& record, std::string_view bytes, journal::Sequence sequence);
+  bool is_stored(const journal::StoredState& snapshot, std::uint64_t hash);
   void check_placement(std::string_view id);
   void add_stateless(const Turn& turn);
 
@@ -116,12 +101,7 @@ class Recovery {
   std::unordered_map<std::string, std::uint64_t> stateless_;
   // The entities that set reminders in their constructor during the replay.
   std::vector<std::string> to_reconstruct_;
-  std::deque<Deferred> deferred_;
-  // This many entries at the front of `deferred_` wait for the store.
-  std::size_t fetching_ = 0;
-  std::unordered_set<std::string> deferred_ids_;  // the entities that `deferred_` changes
-  // The last erasure of each entity that had deferred records then. These records are obsolete.
-  std::unordered_map<std::string, journal::Sequence> erased_at_;
+  bool is_sampled_ = false;  // the placement of some stored states has been checked
 };
 
 }  // namespace shoal::engine

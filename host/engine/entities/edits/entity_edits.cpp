@@ -245,10 +245,7 @@ Result<EntityEdits::Stored> EntityEdits::load_inactive(Turn& constructor, const 
     const auto found = std::ranges::find_if(stored.states, [id](const auto& one) { return one.first == id; });
     if (found == stored.states.end()) return entity_is_busy();
     state = found->second;
-    if (state == nullptr && needs_.states.is_store_as_left()) {
-      needs_.states.discard_store(fmt::format("the state of entity {}", id));
-      return entity_is_busy();
-    }
+    if (state == nullptr && !needs_.states.accept_absence(id)) return entity_is_busy();
   }
   const std::uint64_t revision = state == nullptr ? 0 : state->revision;
   Stored current{.durable = {.revision = std::max(revision, needs_.unrecovered.logged_revision(id))}};

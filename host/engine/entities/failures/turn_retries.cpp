@@ -15,7 +15,6 @@ TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, OwnedIn
   RetryingEntities& retrying = context_.retrying();
   if (attachment.retries == 0) ++retrying.count;
   if (attachment.retries < UINT32_MAX) ++attachment.retries;
-  attachment.exceeds_row_budget = turn.exceeds_row_budget();
   if (cause == Cause::handler) {
     retrying.errors[std::string(entity.id())] = detail::utf8_prefix(turn.error(), parked_reason_bytes_max);
   } else {

@@ -30,6 +30,17 @@ journal::StoreShard InactiveStates::store_shard() const {
   return {context_.journal->log_shard(), context_.journal->ownership()};
 }
 
+journal::ReadFrom InactiveStates::choose_start(const journal::StoreMark& mark) {
+  start_ = mark.resume.settings == context_.journal->light_settings() ? mark.resume : journal::ResumePoint{};
+  return {std::max(start_.begin, journal::Sequence{1}), start_.bookmark};
+}
+
+journal::ReadFrom InactiveStates::find_start() {
+  if (!stored_.has_store()) return {};
+  const auto mark = context_.shared_state->store->state_store().mark(context_.journal->log_shard());
+  return choose_start(mark && mark.value() ? *mark.value() : journal::StoreMark{});
+}
+
 void InactiveStates::open_store(const journal::Claimed& outcome) {
   if (!stored_.has_store()) return context_.journal->read();
   const bool is_open = context_.journal->has_read_ahead();
@@ -46,15 +57,16 @@ journal::StoreShard InactiveStates::open_store_ahead(std::vector<journal::OwnedE
 }
 
 void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark) {
-  is_store_open_ = true;
-  is_store_as_left_ = is_age_unchecked_ = mark.has_value();
-  is_store_outdated_ = false;
-  if (mark) {
-    mark_.checkpoint_begin = mark->checkpoint_begin;
-    mark_.checkpoint_end = mark->checkpoint_end;
-  }
+  context_.journal->store().open(*context_.shared_state->store, store_shard(),
+                                 context_.shared_state->turn_watch);
+  is_store_open_ = is_start_unchecked_ = true;
+  is_store_as_left_ = mark.has_value();
+  is_store_outdated_ = is_resumed_ = false;
   found_mark_ = mark.value_or(journal::StoreMark{});
-  if (!context_.journal->is_reading_ahead()) context_.journal->read();
+  are_rows_outdated_ = !found_mark_.row_counts.empty();
+  mark_.checkpoint_begin = found_mark_.checkpoint_begin;
+  mark_.checkpoint_end = found_mark_.checkpoint_end;
+  if (!context_.journal->is_reading_ahead()) context_.journal->read(choose_start(found_mark_));
 }
 
 void InactiveStates::close_store() {
@@ -63,23 +75,60 @@ void InactiveStates::close_store() {
 }
 
 void InactiveStates::discard_store(const std::string& what) {
-  is_store_open_ = false;
-  context_.shared_state->store->discard(store_shard(), fmt::format("it has lost {}", what));
+  context_.journal->store().fail(fmt::format("it has lost {}", what));
 }
 
-// Such a store would save no work either, because the log begins with a newer checkpoint than the store's.
-void InactiveStates::drop_if_older_than(journal::Sequence first) {
-  if (first.value <= std::max<std::uint64_t>(mark_.checkpoint_begin.value, 1)) return;
+// A store that has just been rebuilt from the log cannot have lost the state.
+bool InactiveStates::accept_absence(std::string_view id) {
+  if (!is_store_as_left_ || !stored_.knows_ids()) return true;
+  discard_store(fmt::format("the state of entity {}", id));
+  return false;
+}
+
+void InactiveStates::check_start(const journal::RecordHeader& first) {
+  ShardJournal& journal = *context_.journal;
+  if (first.kind == journal::RecordKind::light_begin && first.sequence.value > 1) {
+    // The writes of an earlier reader may have advanced the mark since `find_start`.
+    if (first.sequence != start_.begin || found_mark_.resume.begin < start_.begin)
+      return discard_store("the light checkpoint at which the log was read");
+    is_resumed_ = true;
+    are_rows_outdated_ = false;
+    mark_.resume = start_;
+    mark_.row_counts = found_mark_.row_counts;
+    journal.checkpoint().resume(mark_.resume.log);
+    journal.rows().write_back().resume(mark_.row_counts);
+    journal.reminders().resume_stored(mark_.row_counts);
+    return stored_.forget_ids(journal.store(), found_mark_.state_count);
+  }
+  // A store that is older than the log's first record may hold entities whose erasures the log no longer has.
+  // It would save no work either, because the log begins with a newer checkpoint than the store's.
+  if (!is_store_as_left_ || first.sequence.value <= std::max<std::uint64_t>(mark_.checkpoint_begin.value, 1))
+    return;
   mark_.checkpoint_begin = mark_.checkpoint_end = {};
   is_store_as_left_ = false;
   is_store_outdated_ = true;
+}
+
+std::optional<journal::ReadState> InactiveStates::read_now(std::string_view id, std::uint64_t hash) const {
+  // A store that is as it was left may have states whose ids the recovery has not passed yet.
+  const bool may_have = stored_.knows_ids() && !(is_store_as_left_ && !context_.is_open())
+                            ? stored_.may_be_in_store(id, hash)
+                            : stored_.has_store() && !stored_.peek(id, hash);
+  return may_have ? context_.journal->store().state(id) : std::nullopt;
+}
+
+void InactiveStates::forget_ids() {
+  if (!is_store_open() || !stored_.knows_ids() || is_store_outdated_ || written_ < emptying_write_) return;
+  stored_.forget_ids(
+      context_.journal->store(),
+      std::max<std::size_t>(stored_.stored_count(), is_store_as_left_ ? found_mark_.state_count : 0));
 }
 
 bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) const {
   if (context_.is_open()) return false;
   const bool is_snapshot = record.header.kind == journal::RecordKind::snapshot;
   return record.header.sequence <= (is_snapshot ? mark_.checkpoint_end : mark_.checkpoint_begin) &&
-         has_stored_checkpoint();
+         mark_.checkpoint_end.value > 0;
 }
 
 void InactiveStates::retain(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs) {
@@ -113,37 +162,96 @@ void InactiveStates::checkpoint_replayed(journal::Sequence begin, journal::Seque
   if (last > mark_.checkpoint_end) appended_checkpoint_ = AppendedCheckpoint{begin, last, stored_.puts()};
 }
 
+void InactiveStates::light_checkpoint_ended(journal::ResumePoint point, journal::Sequence last) {
+  ended_light_ = EndedLight{std::move(point), last, stored_.puts()};
+}
+
+bool InactiveStates::has_rows_to_write() const {
+  return rows_write_ || context_.journal->rows().write_back().has_work() ||
+         context_.journal->reminders().write_back().has_work();
+}
+
+bool InactiveStates::write_back_rows(double share) {
+  ShardJournal& journal = *context_.journal;
+  if (journal.rows().bytes() + journal.reminders().bytes() == 0) share = 0;
+  if (!rows_write_ && (share > 0 || has_rows_to_write())) {
+    RowsWrite& next = rows_write_.emplace(RowsWrite{.needs = journal.needed()});
+    journal.rows().write_back().collect(share, next.rows);
+    journal.reminders().write_back().collect(share, next.rows);
+    if (next.rows.empty()) {
+      rows_written();
+      return true;
+    }
+    journal.rows().write_back().stored().save(RowTable::rows, next.counts);
+    journal.reminders().write_back().stored().save(RowTable::reminders, next.counts);
+  }
+  if (rows_write_ && rows_write_->number == 0 && rows_write_->needs <= journal.committed()) write();
+  return false;
+}
+
+void InactiveStates::rows_written() {
+  rows_write_.reset();
+  context_.journal->rows().write_back().written();
+  context_.journal->reminders().write_back().written();
+}
+
+void InactiveStates::written(std::uint64_t number) {
+  written_ = number;
+  stored_.written(number);
+  if (is_store_open() && rows_write_ && rows_write_->number != 0 && rows_write_->number <= number)
+    rows_written();
+}
+
 void InactiveStates::write() {
   do {
     is_behind_ = writes_ - written_ >= writes_in_flight_max;
-  } while (!is_behind_ && write_some());
+  } while (!is_behind_ && is_store_open() && write_some());
 }
 
 // The mark names a checkpoint once all of its states that the store lacked are in this write or an earlier
-// one.
+// one. Returns whether the mark has changed.
+bool InactiveStates::advance_mark(std::uint64_t committed) {
+  const auto is_covered = [&](const auto& checkpoint) {
+    return checkpoint && checkpoint->end.value <= committed && stored_.given_out(checkpoint->puts);
+  };
+  const bool has_full = is_covered(appended_checkpoint_);
+  if (has_full) {
+    mark_.checkpoint_begin = appended_checkpoint_->begin;
+    mark_.checkpoint_end = appended_checkpoint_->end;
+    appended_checkpoint_.reset();
+  }
+  const bool has_light = is_covered(ended_light_);
+  if (has_light) mark_.resume = std::exchange(ended_light_, std::nullopt)->point;
+  return has_full || has_light;
+}
+
 bool InactiveStates::write_some() {
   // A waiting state is replaced by a newer one, so that each entity takes memory only once.
   if (context_.shared_state->is_store_stuck && written_ < writes_) return false;
   const std::uint64_t committed = context_.journal->committed();
   journal::StoreWrite next;
   bool is_due = stored_.next_write(committed, write_bytes, writes_ + 1, next.states);
-  if (appended_checkpoint_ && appended_checkpoint_->end.value <= committed &&
-      stored_.given_out(appended_checkpoint_->puts)) {
-    mark_.checkpoint_begin = appended_checkpoint_->begin;
-    mark_.checkpoint_end = appended_checkpoint_->end;
-    appended_checkpoint_.reset();
+  if (rows_write_ && rows_write_->number == 0 && rows_write_->needs <= committed) {
+    rows_write_->number = writes_ + 1;
+    next.rows = std::move(rows_write_->rows);
+    mark_.row_counts = std::move(rows_write_->counts);
     is_due = true;
   }
+  is_due = advance_mark(committed) || is_due;
   next.drops_earlier = std::exchange(is_store_outdated_, false);
   if (!is_due && !next.drops_earlier) return false;
+  next.drops_rows = std::exchange(are_rows_outdated_, false) && !next.drops_earlier;
   mark_.committed = journal::Sequence{committed};
+  mark_.state_count = stored_.stored_count();
   next.of = store_shard();
   next.number = ++writes_;
+  if (next.drops_earlier) emptying_write_ = writes_;
   next.mark = mark_;
   // A reader may be behind the states that it has found in the store.
   if (context_.journal->has_read_ahead() && mark_.committed < found_mark_.committed) {
-    next.mark = {found_mark_.epoch, found_mark_.owner, found_mark_.committed, mark_.checkpoint_begin,
-                 mark_.checkpoint_end};
+    next.mark.epoch = found_mark_.epoch;
+    next.mark.owner = found_mark_.owner;
+    next.mark.committed = found_mark_.committed;
   }
   context_.shared_state->store->write(std::move(next));
   return true;
@@ -176,6 +284,10 @@ void InactiveStates::clear() {
   is_store_open_ = false;
   written_ = writes_;
   appended_checkpoint_.reset();
+  ended_light_.reset();
+  rows_write_.reset();
+  mark_ = {};
+  is_start_unchecked_ = is_resumed_ = false;
   to_fetch_.clear();
   awaited_ = 0;
   stored_.clear();

@@ -1,8 +1,8 @@
 #pragma once
 // InactiveStates keeps the serialized states of a durable shard's passivated entities, and is the shard's
 // client of the state store (a local RocksDB cache). It decides what to read from the store and what to
-// write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
-// store, and for a replicated type, the states stay in memory.
+// write, for rows and reminders too. Each write carries a mark, which says how much of the shard's log the
+// store reflects. Without a store, and for a replicated type, the states stay in memory.
 //
 // An instance is owned by the shard and used only on the shard's lane. It deals only with ids and bytes, not
 // with entity objects.
@@ -32,6 +32,9 @@ class InactiveStates {
   StoredStates& ledger() { return stored_; }
   const StoredStates& ledger() const { return stored_; }
 
+  // Returns where a claim or a read-ahead may start to read the log, judging by the store's mark, which
+  // nothing has validated yet. Waits for the store.
+  journal::ReadFrom find_start();
   // Called when the shard has taken ownership of its log. The log is read only after the store has reported
   // whether the store's content is still valid.
   void open_store(const journal::Claimed& outcome);
@@ -47,17 +50,29 @@ class InactiveStates {
   void close_store();
   // Called when the store has lost `what`. The store and the shard are then rebuilt from the log.
   void discard_store(const std::string& what);
-  bool is_store_open() const { return is_store_open_; }
+  // Called when the store has no state for a wanted entity. Returns false, and discards the store, if it
+  // should have had one.
+  bool accept_absence(std::string_view id);
+  bool is_store_open() const { return is_store_open_ && !context_.journal->store().has_failed(); }
   // Whether the store still had valid data for the shard when the store was last opened, so that the data did
   // not have to be rebuilt from the log.
   bool is_store_as_left() const { return is_store_as_left_; }
-  // Whether the store contains all states of some checkpoint (a full copy of the shard in the log).
-  bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }
-  // Called for each log record of a recovery. A store that is older than the log's first record may hold
-  // entities whose erasures the log no longer has. It is then emptied, and rebuilt by the same recovery.
-  void note_replayed(journal::Sequence sequence) {
-    if (std::exchange(is_age_unchecked_, false)) drop_if_older_than(sequence);
+  // Called for each log record of a recovery. The first one decides what the store is good for.
+  void note_replayed(const journal::RecordHeader& header) {
+    if (std::exchange(is_start_unchecked_, false)) check_start(header);
   }
+  // Whether the store was found to have changes that the replay has not reached yet.
+  bool is_store_ahead() const {
+    return is_store_as_left_ && context_.journal->committed() < found_mark_.committed.value;
+  }
+  // Whether the recovery has started at a light checkpoint.
+  bool is_resumed() const { return is_resumed_; }
+  // The last light checkpoint that the store and the pending writes cover. It may be unset.
+  const journal::ResumePoint& resume_point() const { return mark_.resume; }
+  // Returns the entity's state if only the store has it. Waits for the store.
+  std::optional<journal::ReadState> read_now(std::string_view id, std::uint64_t hash) const;
+  // Frees the set of stored ids, if the store can answer in its place.
+  void forget_ids();
   // Whether the store already has the states that a replayed log record contains, or newer states.
   bool is_in_stored_checkpoint(const journal::Record& record) const;
 
@@ -77,15 +92,22 @@ class InactiveStates {
   void checkpoint_appended(journal::Sequence begin);
   // Called when a replay has put all states of the checkpoint with these first and last log records.
   void checkpoint_replayed(journal::Sequence begin, journal::Sequence last);
-  // Writes committed states to the store, as far as the limit on unfinished writes allows.
+  // Called when all changes before the light checkpoint have been put, or have been written if they are rows.
+  // `last` is its last log record.
+  void light_checkpoint_ended(journal::ResumePoint point, journal::Sequence last);
+  bool awaits_light_checkpoint() const { return ended_light_.has_value(); }
+  // Collects the next write of rows and reminders, unless one is pending, and moves their clock hands over
+  // this fraction of their memory. Returns true if it may have more to do at once. Requires: is_store_open(),
+  // and no turn is running.
+  bool write_back_rows(double share);
+  // Whether a write of rows is pending, or there is more to write besides what eviction finds.
+  bool has_rows_to_write() const;
+  // Writes committed states and rows to the store, as far as the limit on unfinished writes allows.
   // Requires: is_store_open().
   void write();
   // Whether the last `write` stopped at that limit, and should be repeated when a write has finished.
   bool is_behind() const { return is_behind_; }
-  void written(std::uint64_t number) {
-    written_ = number;
-    stored_.written(number);
-  }
+  void written(std::uint64_t number);
 
   // Adds the entity to the next `fetch` from the store.
   void want(std::string_view id);
@@ -111,9 +133,24 @@ class InactiveStates {
     std::uint64_t puts = 0;
   };
 
+  struct EndedLight {
+    journal::ResumePoint point;
+    journal::Sequence end;
+    std::uint64_t puts = 0;
+  };
+  struct RowsWrite {
+    std::vector<journal::RowWrite> rows{};
+    std::vector<journal::RowCount> counts{};
+    std::uint64_t needs = 0;   // the log record that must be committed first
+    std::uint64_t number = 0;  // of the StoreWrite; 0 until it is issued
+  };
+
   journal::StoreShard store_shard() const;
+  journal::ReadFrom choose_start(const journal::StoreMark& mark);
+  void check_start(const journal::RecordHeader& first);
   bool write_some();
-  void drop_if_older_than(journal::Sequence first);
+  void rows_written();
+  bool advance_mark(std::uint64_t committed);
   void enlist_to_stamp();
 
   const ShardContext& context_;
@@ -121,10 +158,16 @@ class InactiveStates {
   bool retains_ = true;
   bool is_store_open_ = false;
   bool is_store_as_left_ = false;
-  bool is_age_unchecked_ = false;
+  bool is_start_unchecked_ = false;
+  bool is_resumed_ = false;
   bool is_store_outdated_ = false;  // the next write empties the store first
-  journal::StoreMark mark_;         // the mark for the next write
-  journal::StoreMark found_mark_;   // the mark with which the store was opened
+  bool are_rows_outdated_ = false;  // likewise for its rows
+  std::uint64_t emptying_write_ = 0;
+  journal::ResumePoint start_;  // from which the log has been requested; may be unset
+  std::optional<EndedLight> ended_light_;
+  std::optional<RowsWrite> rows_write_;
+  journal::StoreMark mark_;        // the mark for the next write
+  journal::StoreMark found_mark_;  // the mark with which the store was opened
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
   std::uint64_t written_ = 0;  // the number of completed writes

@@ -81,7 +81,9 @@ StoredStates::Entry& StoredStates::assign(const journal::StoredState& state, std
   if (state.revision == 0) {
     ids_.remove(state.entity, hash);
     if (erased_) erased_->add(state.entity, hash);
-  } else if (!is_listed) {
+    if (count_ > 0) --count_;
+    ++erasures_;
+  } else if (!is_listed && knows_ids()) {
     ids_.add(state.entity, hash);
   }
   return *entry;
@@ -143,6 +145,18 @@ bool StoredStates::replace(const journal::StoredState& state, std::uint64_t hash
   return true;
 }
 
+void StoredStates::prune_tracking() {
+  for (std::optional<IdSet>* recorded : {&tracked_, &erased_}) {
+    if (!*recorded || (*recorded)->size() <= 2 * size()) continue;
+    IdSet kept;
+    for (const Slot& slot : order_) {
+      if (slot.entry != nullptr && (*recorded)->has(slot.entry->id(), slot.hash))
+        kept.add(slot.entry->id(), slot.hash);
+    }
+    *recorded = std::move(kept);
+  }
+}
+
 journal::SharedState StoredStates::find(std::string_view id) const {
   const auto state = size() == 0 ? std::nullopt : peek(id, hash_of(id));
   return state ? std::make_shared<const journal::ReadState>(journal::copy_of(*state)) : nullptr;
@@ -199,6 +213,7 @@ void StoredStates::clear() {
   writes_.clear();
   unstamped_.clear();
   ids_ = {};
+  reader_ = nullptr;
   erased_.reset();
   tracked_.reset();
 }

@@ -1,7 +1,7 @@
 #pragma once
 // StoredStates holds the serialized states of a shard's passivated entities until they are written to the
-// state store (a local RocksDB cache). It also remembers which entities have a state in the store. A state
-// goes through these calls:
+// state store (a local RocksDB cache). While they are few, it also remembers which entities have a state in
+// the store. A state goes through these calls:
 //
 //   put ─► (its batch ends) stamp ─► (it is committed) next_write ─► written: freed
 //
@@ -9,7 +9,7 @@
 // erased entity's state is replaced by a tombstone, a state with revision 0, which deletes it from the store.
 //
 // An instance is owned by the shard and used only on the shard's lane. It uses memory for the unwritten
-// states, which the lane limits by watching its backlogs, and 15 to 35 bytes for each entity in the store. An
+// states, which the lane limits by watching its backlogs, and 15 to 35 bytes for each remembered id. An
 // unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes. Only
 // `clear`, `ids` and `for_each` take time in proportion to the number of states.
 
@@ -26,6 +26,7 @@
 
 #include "host/base/hash_index.hpp"
 #include "host/engine/entities/memory/id_set.hpp"
+#include "host/engine/shard_tables/store_reader.hpp"
 #include "journal/lane_store.hpp"
 
 namespace shoal::engine {
@@ -58,7 +59,16 @@ class StoredStates {
   // The number of states in memory.
   std::size_t size() const { return index_.size(); }
   // The memory used by the states in memory and by the set of stored ids.
-  std::size_t bytes() const { return bytes_ + ids_.bytes(); }
+  std::size_t bytes() const { return bytes_ + id_bytes(); }
+  std::size_t id_bytes() const { return ids_.bytes(); }
+  // Frees the set of stored ids, and asks `store`, which must outlive this object, from now on. `count` is an
+  // estimate of the stored states.
+  void forget_ids(StoreReader& store, std::size_t count) {
+    reader_ = &store;
+    count_ = count;
+    ids_ = {};
+  }
+  bool knows_ids() const { return reader_ == nullptr; }
 
   // Adds a copy of a state. `needs` is the sequence number of the log record that must be committed before
   // the state may be written to the store. The state replaces the entity's previous state, and takes its
@@ -86,7 +96,11 @@ class StoredStates {
   void track_erasures() { erased_.emplace(); }
   void stop_tracking_erasures() { erased_.reset(); }
   bool was_erased(std::string_view id, std::uint64_t hash) const { return erased_ && erased_->has(id, hash); }
-  std::size_t tracked_erasures() const { return erased_ ? erased_->size() : 0; }
+  // Forgets the recorded entities whose puts the store has confirmed, if they are many. A scan that is
+  // requested from now on sees those puts.
+  void prune_tracking();
+  // The number of tombstones so far.
+  std::uint64_t erasures() const { return erasures_; }
   // Returns a copy of the state, or null if the state is not in memory. It may still be in the store.
   journal::SharedState find(std::string_view id) const;
   // Like `find`, without the copy. The views are valid until this object is modified.
@@ -94,15 +108,27 @@ class StoredStates {
     const Entry* entry = entry_of(id, hash);
     return entry == nullptr ? std::nullopt : std::optional(entry->view());
   }
-  // Whether only the store has the entity's state.
+  // Whether only the store has the entity's state. Unless `knows_ids`, this waits for a read, and returns
+  // true if the read fails.
   bool is_in_store(std::string_view id, std::uint64_t hash) const {
-    return has_store() && entry_of(id, hash) == nullptr && ids_.has(id, hash);
+    return may_be_in_store(id, hash) && (knows_ids() || reader_->state(id) || reader_->has_failed());
+  }
+  // Does not wait. Unless `knows_ids`, it may wrongly return true, and two calls may disagree.
+  bool may_be_in_store(std::string_view id, std::uint64_t hash) const {
+    return has_store() && entry_of(id, hash) == nullptr &&
+           (knows_ids() ? ids_.has(id, hash) : reader_->may_have(id));
   }
   // Note that the store has a state for this entity, or has none.
-  void note_in_store(std::string_view id) { ids_.add(id, hash_of(id)); }
+  void note_in_store(std::string_view id) {
+    if (knows_ids()) ids_.add(id, hash_of(id));
+  }
   void note_not_in_store(std::string_view id) { ids_.remove(id, hash_of(id)); }
   // A lower bound on the number of states in the store, once all pending writes are done.
   std::size_t in_store_min() const { return ids_.size(); }
+  // An estimate of that number. Unless `knows_ids`, it relies on the two functions below.
+  std::size_t stored_count() const { return knows_ids() ? ids_.size() : count_; }
+  void count_new() { ++count_; }
+  void recount(std::size_t count) { count_ = count; }
   // Called when the entity is active again. Its state is dropped from memory unless the state has yet to be
   // written to the store, because the store must contain everything that a checkpoint contains.
   void activated(std::string_view id, std::uint64_t hash);
@@ -187,6 +213,9 @@ class StoredStates {
   std::vector<Write> writes_;
   HashIndex<Entry*> index_;
   IdSet ids_;
+  StoreReader* reader_ = nullptr;  // replaces `ids_` unless it is null
+  std::size_t count_ = 0;
+  std::uint64_t erasures_ = 0;
   std::optional<IdSet> tracked_;
   std::optional<IdSet> erased_;
   std::vector<std::uint64_t> unstamped_;  // the positions of the states that were put since the last stamp

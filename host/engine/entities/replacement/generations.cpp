@@ -51,6 +51,14 @@ bool Generations::needs_stand_ins() const {
          (*this)[new_side()].declares_readiness();
 }
 
+bool Generations::store_alike() const {
+  const modules::EntityType& one = (*this)[0];
+  const modules::EntityType& other = (*this)[1];
+  return one.behaviour.state_version() == other.behaviour.state_version() && one.generation &&
+         other.generation && !one.generation->stored_shapes().empty() &&
+         one.generation->stored_shapes() == other.generation->stored_shapes();
+}
+
 bool Generations::are_ready() const {
   return modules::Rollout{shared(old_side_), shared(new_side()), is_switching_ ? share_ : 0}.is_ready();
 }

@@ -83,6 +83,8 @@ class Generations {
   // state, or keeps the state and is parked (refuses messages).
   bool resets() const { return resets_; }
   // Whether each generation to which ids belong is ready.
+  // Whether both generations declare the same stored shapes and state version. Requires: `are_two()`.
+  bool store_alike() const;
   bool are_ready() const;
   // Whether all of them can decide if input behind the watermark is late.
   bool judge_lateness() const {

@@ -148,7 +148,12 @@ ShardRollout::Outcome ShardRollout::end_pass(std::int64_t now_ns) {
   }
   stuck_active_ = std::move(stuck_in_pass_);
   const Generations& generations = needs_.context.generations();
-  const bool needs_checkpoint = needs_.context.journal && generations.is_final() && !generations.is_standby();
+  // Events would be applied by other code, but states that both generations store alike need no rewriting.
+  const ShardContext& context = needs_.context;
+  const bool needs_checkpoint =
+      context.journal && generations.is_final() && !generations.is_standby() &&
+      (context.policy.durability == Durability::events || !context.journal->checkpoint().is_large() ||
+       !generations.store_alike() || needs_.unrecovered.needs_whole_log());
   if (!needs_checkpoint || (is_settled_ && stuck_active_.count > 0)) return become_idle(now_ns);
   step_ = Step::earlier_checkpoint;
   return Outcome::worked;

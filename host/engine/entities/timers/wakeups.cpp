@@ -1,7 +1,6 @@
 #include "host/engine/entities/timers/wakeups.hpp"
 
 #include <algorithm>
-#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,8 +16,7 @@ namespace shoal::engine {
 
 namespace {
 
-constexpr std::size_t overtaking_reminders_max = 256;  // queued per entity
-constexpr std::int64_t retry_after_ms = 100;           // for an entity that could not run
+constexpr std::int64_t retry_after_ms = 100;  // for an entity that could not run
 constexpr std::size_t awaited_states_max = 1'024;
 constexpr std::int64_t state_timeout_ms = 1'000;  // a read is lost if its shard is recovered meanwhile
 
@@ -73,11 +71,7 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   const std::uint64_t hash = hash_of(due.entity);
   Entity* entity = entities_.find(due.entity, hash);
   if (entity != nullptr && has_to_wait(*entity, due)) {
-    if (overtake_retry(*entity, due)) {
-      reminders.pause(due, now_ms);  // in case its turn fails
-    } else {
-      reminders.postpone(due, now_ms + retry_after_ms);
-    }
+    reminders.postpone(due, now_ms + retry_after_ms);
     return {};
   }
   const TurnResult result = remind(turn, entity, due, hash);
@@ -87,27 +81,6 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   const bool waits =
       result.reason == DeadLetterReason::parked || result.reason == DeadLetterReason::unreadable;
   return waits ? TurnResult{} : result;
-}
-
-// A turn that waits for row memory must not block its entity's reminders, which may free that memory. They
-// are queued ahead of it, in order. Returns false if this reminder has to wait.
-bool Wakeups::overtake_retry(const Entity& entity, const Reminders::Due& due) {
-  Attachment& attachment = *entities_.attachment_of(entity);
-  if (attachment.retries == 0 || !attachment.exceeds_row_budget) return false;
-  std::list<OwnedInput>& waiting = attachment.waiting;
-  auto place = waiting.begin();
-  for (std::size_t ahead = 1;
-       place != waiting.end() && (*place)->scheduled() != nullptr && (*place)->scheduled()->is_durable();
-       ++place, ++ahead) {
-    if (ahead == overtaking_reminders_max || (*place)->scheduled()->name == due.name) return false;
-  }
-  const std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
-  if (!scheduled) return false;
-  const bool is_first = place == waiting.begin();
-  waiting_.put_back(attachment, OwnedInput(due.entity, *scheduled));
-  if (!is_first) waiting.splice(place, waiting, waiting.begin());
-  life_.retries().expedite(due.entity);
-  return true;
 }
 
 // When the state arrives, the reminder goes first. Behind a long backlog, such as the alarms of one window
@@ -275,9 +248,7 @@ void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
     Entity* entity = entities_.find(id, hash_of(id));
     const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr || attachment->mode != EntityMode::returning) continue;
-    // A store that has just been rebuilt from the log cannot have lost the state.
-    if (state == nullptr && states_.is_store_as_left())
-      return states_.discard_store(fmt::format("the state of entity {}", id));
+    if (state == nullptr && !states_.accept_absence(id)) return;
     const journal::SharedState& found = state == nullptr ? nothing : state;
     // A module replacement may have converted the state while it was being read.
     const journal::SharedState converted = states_.ledger().find(id);

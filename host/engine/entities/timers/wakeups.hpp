@@ -71,7 +71,6 @@ class Wakeups {
  private:
   TurnResult remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash);
   bool has_to_wait(const Entity& entity, const Reminders::Due& due) const;
-  bool overtake_retry(const Entity& entity, const Reminders::Due& due);
   void await_state(const Reminders::Due& due, std::uint64_t hash, std::int64_t now_ms);
   TurnResult start_one_remembered(Turn& turn, std::string_view id);
   TurnResult start(Turn& turn, std::string_view id, std::uint64_t hash);

@@ -282,12 +282,10 @@ WatermarkReport WatermarkRun::report_of(const Shard& shard) const {
   if (!shard.is_durable()) return {};
   const ShardWatermarks& own = shard.journal()->watermarks();
   const auto& budget = ctx_.shards.find(shard.type_number())->plan.policy.row_budget;
-  // The rest of the overdraft is for the turns that run after the unstashing.
-  const bool awaits_unstash =
-      !shard.input_skips().waiting.stashes().empty() &&
-      (budget == nullptr || budget->bytes_used < budget->bytes_max + budget->overdraft_bytes / 2);
-  return {shard.type_number(), shard.id(),      own.logged(), budget != nullptr && budget->is_full(),
-          awaits_unstash,      own.awaited_ms()};
+  // With a state store, rows do not wait in memory for their windows to close.
+  const bool is_memory_full = ctx_.store == nullptr && budget != nullptr && budget->is_full();
+  const bool awaits_unstash = !shard.input_skips().waiting.stashes().empty();
+  return {shard.type_number(), shard.id(), own.logged(), is_memory_full, awaits_unstash, own.awaited_ms()};
 }
 
 // A replaced owner lacks its successor's alarms and tells. It cannot commit, and so publishes nothing new.

@@ -77,8 +77,10 @@ std::int64_t ExpiryRun::finished_until_ms(const LaneType& type, const Shard& sha
   });
   if (started.size() + sources_.sources_without_partition(shard) < sources_feeding(type, shard.id()))
     return 0;
-  const auto due = shard.is_durable() ? shard.journal()->reminders().due_by_clock(time_ms) : std::nullopt;
-  return due ? due->due_ms : time_ms;
+  if (!shard.is_durable()) return time_ms;
+  Reminders& reminders = shard.journal()->reminders();
+  if (const auto due = reminders.due_by_clock(time_ms)) return due->due_ms;
+  return reminders.has_due_in_store(time_ms) ? 0 : time_ms;
 }
 
 InputReport ExpiryRun::report() const {

@@ -42,7 +42,7 @@ Result<void> EntityScan::begin(Shard& shard) {
     return error(ErrorCode::refused, "type {} does not describe its state: list only its ids",
                  shard.type().name);
   }
-  const std::uint64_t stored = shard.states().ledger().in_store_min();
+  const std::uint64_t stored = shard.states().ledger().stored_count();
   end_ = {tag_after(from_.tag, entities_per_page, std::max(count_in_memory(shard), stored))};
   if (from_.row && request_.has_states && shard.is_durable()) candidates_.push_back({from_});
   return success();
@@ -87,7 +87,8 @@ EntityScan::Step EntityScan::end_pass(Shard& shard) {
   gathered_tag_ = Position::tag_end;
   if (memory_lines_) return Step::ended;
   memory_lines_ = lines_.size();
-  if (shard.states().ledger().in_store_min() > 0) store_shard_ = shard.journal()->log_shard();
+  const StoredStates& states = shard.states().ledger();
+  if (!states.knows_ids() || states.stored_count() > 0) store_shard_ = shard.journal()->log_shard();
   return Step::ended;
 }
 
@@ -95,7 +96,7 @@ EntityScan::Step EntityScan::end_pass(Shard& shard) {
 void EntityScan::gather(Shard& shard) {
   TagRange range{gathered_tag_, std::min(end_.tag, tag_after(gathered_tag_, entities_per_gathering,
                                                              count_in_memory(shard)))};
-  std::vector<std::pair<std::uint64_t, std::string_view>> ids;
+  std::vector<std::pair<std::uint64_t, std::string>> ids;
   const auto take = [&ids](std::uint64_t tag, std::string_view id) { ids.emplace_back(tag, id); };
   if (shard.is_durable()) {
     const auto take_some = [&](std::uint64_t hash, std::string_view id) {

@@ -1,0 +1,69 @@
+#pragma once
+// LightCheckpoint brings the state store up to a position in the shard's log, so that recoveries and reloads
+// can start there. It writes the small tables to the log, and the active entities and the changed rows only
+// to the store. A standby does the second half for the light checkpoints that it replays.
+// ../../shard_log/checkpoints.md has the rules.
+//
+// An instance is owned by the shard and used only on the shard's lane. No function may be called during a
+// batch of turns.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "host/engine/entities/durability/recovery.hpp"
+
+namespace shoal::engine {
+
+class LightCheckpoint {
+ public:
+  // These objects must outlive this one.
+  struct Needs {
+    const ShardContext& context;
+    const ShardEntities& entities;
+    InactiveStates& states;
+    const UnrecoveredEntities& unrecovered;
+    const EntityReloads& reloads;
+    EntitySnapshots& snapshots;
+    const Recovery& recovery;
+  };
+
+  explicit LightCheckpoint(const Needs& needs) : needs_(needs) {}
+
+  // Begins one if it is due. Call it at each tick, with the shard's memory. Requires: the shard is open.
+  void tick(std::uint64_t memory_bytes);
+  // Called for each log record of a read-ahead. `bookmark` is at or before it.
+  void replay(const journal::Record& record, const std::string& bookmark);
+  bool is_under_way() const { return pass_ || (replayed_ && has_base_); }
+  // Takes the next step. Returns false if it has to wait. Requires: the store is open.
+  bool step();
+  void clear();
+
+ private:
+  struct Pass {
+    journal::ResumePoint point;
+    journal::Sequence end{};                 // 0 until the checkpoint's last record is in the log
+    std::uint32_t block = 0;                 // the EntityTable block number of the next entity to write
+    std::optional<std::uint64_t> reloads{};  // as in EntityCheckpoint
+    std::uint64_t puts = 0;                  // StoredStates::puts after the last step
+    std::size_t log_bytes = 0;               // the size of the log with which the steps have kept pace
+  };
+
+  bool is_possible() const;
+  bool is_due(std::uint64_t memory_bytes);
+  void begin(Pass pass);
+  bool write_entities();
+
+  Needs needs_;
+  std::optional<Pass> pass_;
+  std::uint32_t ticks_ = 0;
+  std::size_t earlier_log_bytes_ = 0;  // at the last test for idleness
+  // The following members belong to a read-ahead.
+  std::optional<journal::ResumePoint> begun_;
+  std::optional<Pass> replayed_;  // the latest complete one, which waits for its pass
+  bool has_replayed_ = false;
+  bool has_base_ = false;  // the replay has passed a state of every entity
+};
+
+}  // namespace shoal::engine
