@@ -253,8 +253,8 @@ typedef struct shoal_effects {
    * there is no such row. The three row functions return UNSUPPORTED unless the type has the flag ROWS. */
   shoal_status (*row_seek)(const struct shoal_turn* turn, shoal_bytes key, shoal_seek seek, shoal_row* row);
   /* Inserts or replaces a row. Returns TOO_LARGE if the key or this turn's changes exceed their limit.
-   * If the host has no memory left for the rows of this turn, it discards the turn at its end and retries it.
-   */
+   * A row function may block on a read of the state store. If that read fails, the host discards the turn at
+   * its end, rebuilds the shard from its log, and retries the input. */
   shoal_status (*row_put)(const struct shoal_turn* turn, const shoal_row* row);
   /* Deletes a row. Returns NOT_FOUND if there is none, and TOO_LARGE if this turn's changes exceed their
    * limit. */
