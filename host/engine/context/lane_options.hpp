@@ -95,6 +95,8 @@ struct LaneOptions : OutputTable {
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
+  // If set, this is the growth between two light checkpoints, however much of the shard is in memory.
+  std::optional<std::size_t> light_checkpoint_bytes;
   TurnLimit turn_limit;
   // The lane applies back-pressure when this much output waits for log commits.
   std::size_t held_bytes_max = 32 * 1024 * 1024;

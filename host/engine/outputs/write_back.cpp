@@ -35,7 +35,7 @@ void WriteBack::tick() {
     id_bytes += own;
     if (largest == nullptr || own > largest->states().ledger().id_bytes()) largest = &shard;
     if (shard.is_open() && !ctx_.is_draining() && ctx_.log->has_capacity())
-      shard.light_checkpoint().tick(shard.memory_bytes());
+      shard.light_checkpoint().tick(shard.memory_bytes(), ctx_.options.light_checkpoint_bytes);
   });
   if (largest != nullptr && id_bytes > ctx_.options.stored_id_bytes_max) largest->states().forget_ids();
   is_under_way_ = true;

@@ -28,7 +28,7 @@ bool LightCheckpoint::is_possible() const {
 }
 
 // It costs about as much as the shard has in memory, so it pays only if most of the shard is in the store.
-bool LightCheckpoint::is_due(std::uint64_t memory_bytes) {
+bool LightCheckpoint::is_due(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval) {
   ShardJournal& journal = *needs_.context.journal;
   const Checkpoint& full = journal.checkpoint();
   const std::size_t log_bytes = journal.log().total_bytes();
@@ -36,18 +36,19 @@ bool LightCheckpoint::is_due(std::uint64_t memory_bytes) {
                        log_bytes - std::exchange(earlier_log_bytes_, log_bytes) < idle_log_bytes_max;
   const bool is_mostly_stored = journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
                                 needs_.states.ledger().stored_count() > 2 * needs_.entities.size();
-  if (!is_mostly_stored || journal.committed() < full.last_begin().value) return false;
-  const std::size_t interval = 2 * std::max<std::uint64_t>(full.interval_bytes_min(), memory_bytes);
+  if ((!is_mostly_stored && !fixed_interval) || journal.committed() < full.last_begin().value) return false;
+  const std::size_t interval =
+      fixed_interval.value_or(2 * std::max<std::uint64_t>(full.interval_bytes_min(), memory_bytes));
   const journal::ResumePoint& last = needs_.states.resume_point();
   if (!last.is_set()) return full.log_bytes() >= interval;
   // The end of a full checkpoint deletes the log before its start.
   return last.begin < full.last_begin() || full.bytes_since_light() >= (is_idle ? interval / 8 : interval);
 }
 
-void LightCheckpoint::tick(std::uint64_t memory_bytes) {
+void LightCheckpoint::tick(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval) {
   ShardJournal& journal = *needs_.context.journal;
   if (is_under_way() || !needs_.states.is_store_open() || needs_.states.awaits_light_checkpoint()) return;
-  if (is_due(memory_bytes) && is_possible() && journal.log().may_write_light())
+  if (is_due(memory_bytes, fixed_interval) && is_possible() && journal.log().may_write_light())
     begin({journal.begin_light_checkpoint()});
 }
 

@@ -31,8 +31,9 @@ class LightCheckpoint {
 
   explicit LightCheckpoint(const Needs& needs) : needs_(needs) {}
 
-  // Begins one if it is due. Call it at each tick, with the shard's memory. Requires: the shard is open.
-  void tick(std::uint64_t memory_bytes);
+  // Begins one if it is due. Call it at each tick, with the shard's memory and with
+  // LaneOptions::light_checkpoint_bytes. Requires: the shard is open.
+  void tick(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval = {});
   // Called for each log record of a read-ahead. `bookmark` is at or before it.
   void replay(const journal::Record& record, const std::string& bookmark);
   bool is_under_way() const { return pass_ || (replayed_ && has_base_); }
@@ -51,7 +52,7 @@ class LightCheckpoint {
   };
 
   bool is_possible() const;
-  bool is_due(std::uint64_t memory_bytes);
+  bool is_due(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval);
   void begin(Pass pass);
   bool write_entities();
 
