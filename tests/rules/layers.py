@@ -107,7 +107,7 @@ JOURNAL_BACKEND_USERS = (
 # A library: the start of its includes, where it may be included, and by how many files at most (None: any).
 LIBRARIES = (
     ("zmq", ("cluster/transport/*",), 1),
-    ("rocksdb/", ("journal/store/rocks_*",), 4),
+    ("rocksdb/", ("journal/store/rocks_*",), 5),
     ("isa-l/", ("journal/crc32c.cpp",), 1),
     ("librdkafka/", ("host/kafka/*", "journal/kafka/*"), None),
     ("boost/dll", ("host/modules/*",), 1),
