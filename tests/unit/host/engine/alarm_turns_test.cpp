@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 
@@ -15,7 +14,7 @@
 namespace shoal::engine {
 namespace {
 
-// "set TIME" sets the alarm, and "put KEY" puts a row of 10 kB. The type is its own upstream.
+// "set TIME" sets the alarm. The type is its own upstream.
 class AlarmTurnsPart : public DeliveryPart {
  protected:
   AlarmTurnsPart() {
@@ -30,7 +29,6 @@ class AlarmTurnsPart : public DeliveryPart {
     TypePolicy policy;
     policy.is_timed = true;
     policy.upstream = {type_};
-    policy.row_budget = budget_;
     policy.erase_after = std::chrono::hours(1);
     open_durable(policy);
   }
@@ -75,7 +73,6 @@ class AlarmTurnsPart : public DeliveryPart {
     on_alarm_ = [status](const shoal_turn*) { return status; };
   }
 
-  std::shared_ptr<RowBudget> budget_ = std::make_shared<RowBudget>(15'000, 20'000);
   DueTurns due_{ctx_, outflow_};
   std::function<shoal_status(const shoal_turn*)> on_alarm_ = [](auto) { return SHOAL_STATUS_OK; };
   Lines fired_;
@@ -96,10 +93,7 @@ class AlarmTurnsPart : public DeliveryPart {
       self->changes_ += self->ctx_.turn.durable()->reminders();
       return SHOAL_STATUS_OK;
     }
-    if (!command.starts_with("put ")) return self->fake_.receive(turns, slot, turn, 0, body);
-    const std::string value(10'000, 'x');
-    const shoal_row row{to_bytes(command.substr(4)), to_bytes(value)};
-    return turn->effects->row_put(turn, &row);
+    return self->fake_.receive(turns, slot, turn, 0, body);
   }
 
   static inline AlarmTurnsPart* self;
@@ -224,23 +218,6 @@ TEST_F(AlarmTurnsPart, AlarmsAreDormantWhileTheModuleHasNoHandler) {
   shard().wakeups().follow_generations();
   advance(100);
   EXPECT_EQ(fired_, (Lines{"a0 20", "b0 30"}));
-}
-
-TEST_F(AlarmTurnsPart, TimedInputOverdrawsTheRowMemoryUpToALimitAtWhichAlarmsStillRun) {
-  give("a0", "set 20");
-  record_time_ms_ = 50;
-  for (const char* body : {"put 1", "put 2", "put 3", "put 4"}) give("a0", body);
-  advance(0, 300);
-  const Rows& rows = shard().journal()->rows();
-  EXPECT_EQ(rows.size(), 3U);
-  EXPECT_TRUE(budget_->is_full());
-  EXPECT_FALSE(budget_->blocks_untimed());
-  on_alarm_ = [](const shoal_turn* turn) { return turn->effects->row_erase(turn, to_bytes("1")); };
-  advance(50, 2'000);
-  EXPECT_EQ(fired_, Lines{"a0 20"});
-  EXPECT_NE(rows.find("a0", "4"), nullptr);
-  close(0);
-  EXPECT_EQ(budget_->timed_bytes, 0U);
 }
 
 TEST_F(AlarmTurnsPart, AnEntityWithAnAlarmShowsItAndDoesNotExpire) {

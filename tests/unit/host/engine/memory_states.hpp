@@ -2,6 +2,7 @@
 // A state store in memory, which outlives the lane that fills it. What goes wrong with it is the test's to
 // say.
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -28,17 +29,19 @@ class MemoryStates final : public journal::StateStore {
   std::atomic<bool> is_damaged{false};    // whatever is read; until it is dropped
   std::atomic<bool> stalls_walks{false};  // a walk repeats its first state, while reads and writes proceed
   std::atomic<bool> has_stalled{false};
-  std::atomic<std::uint64_t> reads{0};    // of entities
-  std::atomic<std::uint64_t> written{0};  // states
-  std::atomic<std::uint64_t> dropped{0};  // shards, with something in them
-  std::atomic<std::uint64_t> refused{0};  // writes
+  std::atomic<bool> fails_row_reads{false};  // until a shard is dropped
+  std::atomic<std::uint64_t> reads{0};       // of entities
+  std::atomic<std::uint64_t> row_reads{0};   // calls
+  std::atomic<std::uint64_t> written{0};     // states
+  std::atomic<std::uint64_t> dropped{0};     // shards, with something in them
+  std::atomic<std::uint64_t> refused{0};     // writes
 
   Result<std::optional<journal::StoreMark>> mark(journal::LogShard shard) override {
     const std::lock_guard lock(mutex_);
     const auto found = shards_.find(shard);
     return found == shards_.end() ? std::nullopt : std::optional(found->second.mark);
   }
-  Result<void> write(journal::LogShard shard, std::span<const journal::StoredState> states,
+  Result<void> write(journal::LogShard shard, const journal::StoreBatch& batch,
                      const journal::StoreMark& mark) override {
     if (fails_writes) {
       ++refused;
@@ -47,7 +50,12 @@ class MemoryStates final : public journal::StateStore {
     const std::lock_guard lock(mutex_);
     Shard& into = shards_[shard];
     into.mark = mark;
-    for (const journal::StoredState& state : states) {
+    if (batch.drops_rows) into.rows.clear();
+    for (const auto& [key, value] : batch.rows) {
+      into.rows.erase(key);
+      if (value) into.rows.emplace(key, *value);
+    }
+    for (const journal::StoredState& state : batch.states) {
       into.states[std::string(state.entity)] = {std::string(state.entity), state.revision, state.version,
                                                 std::string(state.bytes)};
       if (state.revision == 0) into.states.erase(std::string(state.entity));
@@ -64,17 +72,37 @@ class MemoryStates final : public journal::StateStore {
     for (const std::string_view entity : entities) states.push_back(find(shard, entity));
     return states;
   }
+  // A quarter of all ids are false positives.
+  bool may_have(journal::LogShard shard, std::string_view entity) override {
+    return journal::tag_of(entity) % 4 == 0 || is_damaged || state(shard, entity);
+  }
+  Result<std::optional<std::string>> read_row(journal::LogShard shard, std::string_view key) override {
+    SHOAL_TRY(found, scan_rows(shard, {std::string(key), std::string(key) + '\0'}));
+    return found.rows.empty() ? std::nullopt : std::optional(found.rows.front().value);
+  }
+  Result<journal::ScannedRows> scan_rows(journal::LogShard shard, const journal::RowScan& scan) override {
+    ++row_reads;
+    if (is_damaged || fails_row_reads) return error(ErrorCode::refused, "damaged");
+    const std::lock_guard lock(mutex_);
+    return journal::scan_of(stored_in(shard).rows, scan);
+  }
   std::unique_ptr<journal::StoreWalk> walk_from(journal::LogShard shard, std::uint32_t tag) override {
     const std::lock_guard lock(mutex_);
     auto walk = std::make_unique<Walk>();
-    walk->store = this;
-    walk->states = journal::in_walk_order(stored_in(shard).states, tag);
+    const auto& states = stored_in(shard).states;
+    const bool stalls = stalls_walks && states.size() > 1;
+    walk->states = journal::in_walk_order(states, stalls ? 0 : tag);
+    if (stalls) {
+      walk->repeated_bytes = stalled_chunk_bytes;
+      walk->at = 1;
+      has_stalled = true;
+    }
     return walk;
   }
   Result<void> drop(journal::LogShard shard) override {
     const std::lock_guard lock(mutex_);
     dropped += shards_.erase(shard);
-    is_damaged = false;
+    is_damaged = fails_row_reads = false;
     return success();
   }
   journal::StoreSize size() override { return {}; }
@@ -93,6 +121,10 @@ class MemoryStates final : public journal::StateStore {
     const std::lock_guard lock(mutex_);
     return find(shard, entity);
   }
+  std::map<std::string, std::string> rows(journal::LogShard shard) {
+    const std::lock_guard lock(mutex_);
+    return stored_in(shard).rows;
+  }
   // Waits until the store has a checkpoint of the shard whole that begins at or behind `from`. False: it does
   // not come.
   bool has_checkpoint(journal::LogShard shard, std::uint64_t from = 1) {
@@ -103,18 +135,22 @@ class MemoryStates final : public journal::StateStore {
   }
 
  private:
+  // No chunk of a scan is larger, so a stalled one ends before the second state.
+  static constexpr std::size_t stalled_chunk_bytes = 1024 * 1024;
+
   struct Shard {
     journal::StoreMark mark{};
     std::map<std::string, journal::ReadState, std::less<>> states;
+    std::map<std::string, std::string> rows;
   };
   struct Walk final : journal::StoreWalk {
     std::vector<journal::ReadState> states;
     std::size_t at = 0;
-    MemoryStates* store = nullptr;
+    std::size_t repeated_bytes = 0;  // of the first state
     Result<std::optional<journal::ReadState>> next() override {
-      if (store->stalls_walks && !states.empty()) {
-        store->has_stalled = true;
-        return std::optional(states.front());
+      if (repeated_bytes > 0) {
+        repeated_bytes -= std::min(repeated_bytes, states[0].entity.size() + states[0].bytes.size());
+        return std::optional(states[0]);
       }
       return at == states.size() ? std::nullopt : std::optional(states[at++]);
     }

@@ -64,7 +64,7 @@ class RemindingHost : public Host {
       std::map<std::pair<std::string, std::string>, bool>;  // by entity and name: it is a long one
   bool has(const Lengths& expected) {
     return on_lane([&](Lane& lane) {
-      const Reminders& reminders = only_shard(lane).journal()->reminders();
+      Reminders& reminders = only_shard(lane).journal()->reminders();
       return reminders.size() == expected.size() &&
              std::all_of(expected.begin(), expected.end(), [&](const auto& each) {
                const auto found = reminders.find(each.first.first, each.first.second);

@@ -1,5 +1,5 @@
-// Goal: entities use rows through the ABI; at the memory bound, input that adds rows waits, while reminders
-// and input that frees memory run. Method: fakes, driven by hand.
+// Goal: entities use rows through the ABI, and a full budget delays no turn without a state store.
+// Method: fakes, driven by hand.
 
 #include <memory>
 #include <string>
@@ -11,8 +11,7 @@
 namespace shoal::engine {
 namespace {
 
-// "put KEY" puts a row of 10 kB, "spoil KEY" does so and fails, and "drop KEY" erases the row. `on_reminder`
-// erases the row "1", and cancels the reminder "cancelled".
+// "put KEY" puts a row of 10 kB, "spoil KEY" does so and fails, and "drop KEY" erases the row.
 class RowTurnsPart : public DeliveryPart {
  protected:
   RowTurnsPart() {
@@ -20,11 +19,6 @@ class RowTurnsPart : public DeliveryPart {
     table_.size = sizeof table_;
     table_.flags = SHOAL_ENTITY_TYPE_ROWS;
     table_.receive = receive;
-    table_.on_reminder = [](void* turns, void* slot, const shoal_turn* turn, shoal_bytes name, auto next) {
-      turn->effects->row_erase(turn, to_bytes("1"));
-      turn->effects->cancel_reminder(turn, to_bytes("cancelled"));
-      return fake.on_reminder(turns, slot, turn, name, next);
-    };
     table_.describe_row = [](void*, const shoal_row* row, const shoal_writer* to) {
       return to->write(to->state, row->key);
     };
@@ -90,50 +84,11 @@ TEST_F(RowTurnsPart, RowsOutliveTheirShardButNotAFailedTurnOrAnErasure) {
   EXPECT_EQ(keys_of("a0"), "");
 }
 
-TEST_F(RowTurnsPart, AtTheBoundInputThatAddsRowsWaitsForInputThatFreesSome) {
-  for (const char* body : {"put 1", "put 2", "put 3"}) tell("a0", body);
-  tell("b0", "put 4");
-  run_ms(300);
-  EXPECT_EQ(keys_of("b0"), "");
-  EXPECT_THAT(type_counters().retrying.reason.text(), testing::HasSubstr("node.row_memory_percent"));
-  tell("a0", "drop 2");
-  run_ms(2'000);
-  EXPECT_EQ(keys_of("b0"), "4");
-  EXPECT_EQ(ctx_.counters.message_dead_letters, 0U);
-}
-
-TEST_F(RowTurnsPart, AtTheBoundACallerIsTurnedAwayAndCanFreeRows) {
-  for (const char* body : {"put 1", "put 2", "put 3"}) tell("a0", body);
+TEST_F(RowTurnsPart, WithoutAStateStoreRowsMayExceedTheirBudget) {
+  for (const char* body : {"put 1", "put 2", "put 3", "put 4", "put 5", "drop 2"}) tell("a0", body);
   run_ms(0);
-  ask("a0", "put 4");
-  tell("a0", "drop 2");
-  run_ms(2'000);
-  EXPECT_THAT(answers_, testing::ElementsAre(testing::HasSubstr("node.row_memory_percent")));
-  EXPECT_EQ(keys_of("a0"), "13");
-  EXPECT_EQ(ctx_.counters.message_dead_letters, 0U);
-}
-
-TEST_F(RowTurnsPart, AReminderOvertakesTheTurnThatWaitsForTheMemoryWhichItFrees) {
-  for (const char* body : {"remind", "put 1", "put 2", "put 3", "put 4"}) tell("a0", body);
-  run_ms(0);
-  EXPECT_EQ(keys_of("a0"), "123");
-  run_ms(2'000);
-  EXPECT_EQ(keys_of("a0"), "234");
-  EXPECT_EQ(turns_, (Lines{"a0 remind", "a0 on_reminder"}));
-}
-
-TEST_F(RowTurnsPart, AllDueRemindersOvertakeAtOnceUnlessAnEarlierOneCancelsThem) {
-  for (const char* body : {"put 1", "put 2", "put 3", "put 4"}) tell("a0", body);
-  run_ms(0);
-  std::string content;
-  append_content({}, content);
-  Reminders& reminders = shard().journal()->reminders();
-  for (int i = 0; i < 100; ++i) reminders.apply("a0", {std::to_string(i), i, content});
-  reminders.apply("a0", {"cancelled", 50, content});
-  run_ms(100);
-  EXPECT_EQ(turns_of("a0 on_reminder"), 100);
-  EXPECT_EQ(reminders.size(), 0U);
-  EXPECT_EQ(keys_of("a0"), "234");
+  EXPECT_EQ(keys_of("a0"), "1345");
+  EXPECT_TRUE(budget_->is_full());
 }
 
 TEST_F(RowTurnsPart, ABacklogOfRemindersDoesNotWaitForTicks) {

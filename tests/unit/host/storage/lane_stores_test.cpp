@@ -16,7 +16,7 @@ TEST(LaneStoresTest, DeletesTheStatesOfShardsThatNoLaneOpens) {
   const auto directory = modules::TemporaryDirectory::make().value();
   const journal::StoreOptions options{directory.path().string(), 8 * 1024 * 1024};
   const journal::StoredState state{"e", 1, 1, "bytes"};
-  ASSERT_TRUE(journal::open_rocks_state_store(options).value().store->write({}, {&state, 1}, {}));
+  ASSERT_TRUE(journal::open_rocks_state_store(options).value().store->write({}, {{&state, 1}}, {}));
   ASSERT_EQ(journal::open_rocks_state_store(options).value().shards.size(), 1U);
 
   const auto lines = std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(4);

@@ -60,7 +60,7 @@ class RocksStateStoreTest : public testing::Test {
 
   void write(std::initializer_list<StoredState> states, std::uint64_t through,
              LogShard shard = stored_shard) {
-    const auto written = store_->write(shard, std::span(states.begin(), states.size()), mark_at(through));
+    const auto written = store_->write(shard, {states}, mark_at(through));
     EXPECT_TRUE(written) << written.error().message;
   }
   // The bytes of the entity's state; "-" where it is not there.
@@ -392,7 +392,7 @@ TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatI
   {
     const FileSizeLimit limit(64 * 1024);
     for (int i = 0; i < 5; ++i) {
-      const auto written = store_->write(stored_shard, states, mark_at(6));
+      const auto written = store_->write(stored_shard, {states}, mark_at(6));
       ASSERT_FALSE(written);
       EXPECT_EQ(written.error().code, ErrorCode::failed);
       EXPECT_THAT(written.error().message, HasSubstr(directory_.string()));
@@ -428,7 +428,7 @@ TEST_F(RocksStateStoreTest, ItOpensWhereverTheDiskRefusesToGoOn) {
       EXPECT_EQ(open(), StoreBeginning::as_left) << message_;
       EXPECT_EQ(through(), next) << "at " << size;
       EXPECT_EQ(bytes_of("a"), bytes);
-      (void)store_->write(stored_shard, std::vector<StoredState>{state("f", 1, bytes)}, mark_at(next));
+      (void)store_->write(stored_shard, {std::vector{state("f", 1, bytes)}}, mark_at(next));
     }
     EXPECT_EQ(ids().size() - (bytes_of("f") == "-" ? 0 : 1), next + 1);
   }

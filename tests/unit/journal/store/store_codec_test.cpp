@@ -70,11 +70,11 @@ TEST(StoreCodecTest, KeysHaveTheOrderOfTypeShardAndTag) {
     for (const std::string& entity : {last, std::string("ab"), std::string("\0", 1), std::string("a")}) {
       keys.push_back(state_key(each, entity));
       EXPECT_LT(states_begin(each), keys.back());
-      EXPECT_LT(keys.back(), states_end(each));
+      EXPECT_LT(keys.back(), end_of(states_begin(each)));
     }
   }
   EXPECT_TRUE(std::is_sorted(keys.begin(), keys.end()));
-  EXPECT_EQ(states_end(numbered(1, UINT32_MAX)), states_begin(numbered(2, 0)));
+  EXPECT_EQ(end_of(states_begin(numbered(1, UINT32_MAX))), states_begin(numbered(2, 0)));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/engine/entities/entity_life.hpp"
+#include "tests/unit/host/engine/memory_states.hpp"
 
 namespace shoal::engine::shard_fakes {
 
@@ -41,8 +42,11 @@ struct NotingStore : journal::LaneStore {
   void walk(journal::StoreShard, std::size_t) override { ++walks; }
   void close(journal::StoreShard) override {}
   void discard(journal::StoreShard, std::string why) override { discarded = std::move(why); }
+  journal::StateStore& state_store() override { return content; }
+  bool has_failed(const journal::StoreShard&) override { return false; }
   bool poll(journal::StoreListener&) override { return false; }
 
+  MemoryStates content;  // for reads that block
   std::vector<journal::StoreWrite> writes;
   Texts asked;
   int walks = 0;

@@ -21,6 +21,12 @@ namespace {
 
 constexpr std::int64_t cancelled_ms = journal::reminder_cancelled;
 
+std::size_t reminder_bytes(std::string_view entity, std::string_view name, std::size_t content_bytes) {
+  Reminders only;
+  only.apply("a", {"b", 1, {}});
+  return only.bytes() - 2 + entity.size() + name.size() + content_bytes;
+}
+
 TEST(RemindersTest, ThoseOfAnErasedEntityNeverFireAlthoughTheyAreFreedInSteps) {
   Reminders reminders;
   for (int i = 0; i < 3'000; ++i) reminders.apply("a", {std::to_string(i), 10, "old"});

@@ -20,8 +20,7 @@ std::string row_text(const Row* row) {
   return row == nullptr ? "none" : std::string(row->key()) + "=" + std::string(row->value());
 }
 
-void expect_seeks(const Rows& rows, const std::string& entity, const RowModel& model,
-                  const std::string& key) {
+void expect_seeks(Rows& rows, const std::string& entity, const RowModel& model, const std::string& key) {
   const auto text = [&model](auto at) { return at == model.end() ? "none" : at->first + "=" + at->second; };
   const auto lower = model.lower_bound(key);
   EXPECT_EQ(row_text(rows.seek(entity, key, SHOAL_SEEK_EQUAL)), text(model.find(key)));
@@ -80,8 +79,8 @@ void expect_changes_as_in_a_map(int steps, MakeText make_id, MakeText make_key) 
     if (step % 5'000 != 0) continue;
     std::map<std::string, RowModel> walked;
     for (rows.begin_walk(); rows.is_walking();) {
-      rows.walk(2'000, [&walked](const Row& row) {
-        EXPECT_TRUE(walked[std::string(row.entity())].emplace(row.key(), row.value()).second);
+      rows.walk(2'000, [&walked](const RowView& row) {
+        EXPECT_TRUE(walked[std::string(row.entity)].emplace(row.key, row.value).second);
       });
     }
     std::erase_if(models, [](const auto& each) { return each.second.empty(); });
@@ -146,13 +145,13 @@ TEST(RowsTest, ShardsShareABudgetAndGiveAllOfItBack) {
   RowBudget budget(100'000);
   Rows first(Rows::Options{&budget});
   first.put("a", "key", std::string(60'000, 'x'));
-  EXPECT_FALSE(first.is_over_budget());
+  EXPECT_FALSE(budget.is_full());
   {
     Rows second(Rows::Options{&budget});
     second.put("b", "key", std::string(60'000, 'x'));
-    EXPECT_TRUE(first.is_over_budget());
+    EXPECT_TRUE(budget.is_full());
   }
-  EXPECT_FALSE(first.is_over_budget());
+  EXPECT_FALSE(budget.is_full());
   first.erase("a");
   EXPECT_EQ(budget.bytes_used, 0U);
 }

@@ -1,6 +1,5 @@
-// Goal: a turn's changes to rows are limited and can be undone, and only their net growth counts against the
-// host's memory for rows and reminders. A restart keeps only the turn's cause.
-// Method: turns on a shard whose budget is full.
+// Goal: a turn's changes to rows are limited and can be undone. A restart keeps only the turn's cause.
+// Method: turns on tables that have one row and one reminder.
 
 #include "host/engine/turns/durable_turn.hpp"
 
@@ -8,8 +7,6 @@
 
 #include <string>
 #include <string_view>
-
-#include "journal/record.hpp"
 
 namespace shoal::engine {
 namespace {
@@ -22,38 +19,17 @@ class DurableTurnTest : public testing::Test {
     turn_.begin({&reminders_, 1'000});
     turn_.rows().begin(rows_, 1'000);
   }
-  void set(std::string_view name, std::string_view content = "content") {
-    turn_.change_reminder("a", {name, 5, content});
-  }
-  void cancel(std::string_view name) { turn_.change_reminder("a", {name, journal::reminder_cancelled, {}}); }
+  void set(std::string_view name) { turn_.change_reminder("a", {name, 5, "content"}); }
   shoal_status put(std::string_view key, std::string_view value) { return turn_.rows().put("a", key, value); }
-  bool exceeds() const { return turn_.exceeds_row_budget("a"); }
 
-  RowBudget budget_{0};
-  Reminders reminders_{&budget_};
-  Rows rows_{Rows::Options{&budget_}};
+  Reminders reminders_;
+  Rows rows_;
   DurableTurn turn_;
 };
 
-TEST_F(DurableTurnTest, AReminderMayReplaceAnotherAtTheBound) {
-  set("old");
-  EXPECT_FALSE(exceeds());
-  set("old", "longer content");
-  EXPECT_TRUE(exceeds());
-  set("new");
-  for (const char* name : {"old", "old", "none"}) cancel(name);
-  EXPECT_FALSE(exceeds());
-  set("two");
-  EXPECT_TRUE(exceeds()) << "a reminder frees its memory only once";
-  budget_.bytes_max = 1'000'000;
-  EXPECT_FALSE(exceeds());
-}
-
-TEST_F(DurableTurnTest, ARowMayReplaceAnotherAtTheBound) {
+TEST_F(DurableTurnTest, ClearingUndoesTheChangesOfRows) {
   put("new", "value");
-  EXPECT_TRUE(exceeds());
   EXPECT_EQ(turn_.rows().erase("a", "old"), SHOAL_STATUS_OK);
-  EXPECT_FALSE(exceeds());
   turn_.clear();
   EXPECT_EQ(rows_.size(), 1U);
   EXPECT_NE(rows_.find("a", "old"), nullptr);

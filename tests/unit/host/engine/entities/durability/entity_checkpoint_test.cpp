@@ -49,6 +49,9 @@ struct LargeEntityCheckpoint : EntityCheckpointPart {
     for (const journal::StoreWrite& write : store.writes) written += write.states.size();
     return written;
   }
+  bool has_stored_checkpoint() const {
+    return !store.writes.empty() && store.writes.back().mark.checkpoint_end.value > 0;
+  }
 };
 
 TEST_F(LargeEntityCheckpoint, ManyActiveEntitiesAreNotCopiedAndTheStoreDoesNotClaimToHaveThem) {
@@ -56,7 +59,7 @@ TEST_F(LargeEntityCheckpoint, ManyActiveEntitiesAreNotCopiedAndTheStoreDoesNotCl
   EXPECT_EQ(log.snapshots.size(), active + 1);
   EXPECT_EQ(log.snapshots.front(), "0=new");
   EXPECT_EQ(log.snapshots.back(), "inactive=stored");
-  EXPECT_FALSE(states.has_stored_checkpoint());
+  EXPECT_FALSE(has_stored_checkpoint());
 }
 
 TEST_F(LargeEntityCheckpoint, ActiveEntitiesAreCopiedIfMostStatesAreInTheStore) {
@@ -64,7 +67,7 @@ TEST_F(LargeEntityCheckpoint, ActiveEntitiesAreCopiedIfMostStatesAreInTheStore) 
   for (std::size_t number = 0; number < 2 * active; ++number)
     stored.push_back({std::to_string(number), 1, 1, "old"});
   EXPECT_EQ(write_all(std::move(stored)), active);
-  EXPECT_TRUE(states.has_stored_checkpoint());
+  EXPECT_TRUE(has_stored_checkpoint());
 }
 
 TEST_F(LargeEntityCheckpoint, AnEntityThatLeavesDuringTheScanDoesNotGetItsOldState) {

@@ -4,7 +4,6 @@
 #include "host/engine/entities/durability/recovery.hpp"
 
 #include "host/engine/entities/shard_stop.hpp"
-#include "journal/record_codec.hpp"
 #include "tests/unit/host/engine/entities/shard_fakes.hpp"
 
 namespace shoal::engine::shard_fakes {
@@ -16,27 +15,29 @@ struct RecoveryPart : testing::Test, FakeLife {
     const journal::Event event{context.generations().old_type().events[0].number, event_version, text};
     journal::Record record{{}, journal::TurnRecord{id, revision, 1, {&event, 1}, {}}};
     record.header.sequence = journal::Sequence{revision};
-    std::string bytes(journal::encoded_bytes_max(record.body), '\0');
-    bytes.resize(journal::encode(record.header, record.body, bytes.data()));
-    recovery.replay(turn, record, bytes);
+    recovery.replay(turn, record);
   }
   std::uint32_t event_version = 1;
   Recovery recovery{context, entities, states, unrecovered, reloads, snapshots, switches, life};
 };
 
-TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {
+TEST_F(RecoveryPart, EventsContinueTheStoredStateAndAreAppliedOnce) {
+  const journal::StoredState stored{"a", 1, 1, "X"};
+  ASSERT_TRUE(store.content.write(context.journal->log_shard(), {{&stored, 1}}, {}));
   states.ledger().note_in_store("a");
   replay("a", 1, "x");
   replay("a", 2, "y");
   replay("a", 3, "z");
-  for (const char* state : {"Xy", "Xyz"}) {
-    EXPECT_TRUE(recovery.fetch_deferred(2));
-    EXPECT_EQ(store.asked, Texts{"a"});
-    recovery.states_fetched(turn, answer_of("a", "X"));
-    EXPECT_EQ(object("a"), state);
-  }
-  EXPECT_FALSE(recovery.fetch_deferred(2));
+  EXPECT_EQ(object("a"), "Xyz");
   EXPECT_TRUE(recovery.has_found_all(turn));
+}
+
+TEST_F(RecoveryPart, AFailedReadOfAStateDiscardsTheStore) {
+  store.content.is_damaged = true;
+  replay("a", 2, "y");
+  EXPECT_FALSE(recovery.has_found_all(turn));
+  EXPECT_EQ(store.discarded, "damaged");
+  EXPECT_TRUE(unrecovered.all().empty());
 }
 
 TEST_F(RecoveryPart, EventsWithoutTheirStateDiscardTheStore) {
@@ -84,7 +85,7 @@ TEST_F(RecoveryPart, AReloadThatAClosingShardEndsGivesTheStoreNoOldState) {
   context.journal->recovered();
   reloads.add("a");
   reloads.start();
-  recovery.replay(turn, {{}, journal::Snapshot{{"a", 5, 1, "old"}, {}}}, "");
+  recovery.replay(turn, {{}, journal::Snapshot{{"a", 5, 1, "old"}, {}}});
   ASSERT_NE(states.ledger().find("a"), nullptr);
   context.flags().is_closing = true;
   recovery.reloaded(turn);
