@@ -114,7 +114,7 @@ struct Journal {
   std::uint32_t turn_mib_max = 16;
   std::string state_store = "rocksdb";          // rocksdb or memory
   std::filesystem::path state_store_directory;  // if empty, `state-store` in node.data_dir is used
-  std::uint32_t state_store_cache_mib = 64;
+  std::uint32_t state_store_cache_mib = 0;      // 0 selects a share of the memory limit
   std::string kafka_topic_prefix = "shoal-journal-";
   std::uint32_t kafka_replication_factor = 0;  // for new topics; 0 selects the brokers' default
   std::uint32_t kafka_timeout_ms = 30'000;     // the timeout of a write to the journal

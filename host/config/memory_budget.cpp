@@ -35,10 +35,13 @@ constexpr std::uint64_t request_window_percent = 8;
 constexpr std::uint64_t divided_bytes_min = 48 * one_mib;
 constexpr std::uint64_t partition_prefetch_bytes_min = 256 * 1024;
 
-// A cache that the operator has enlarged is part of the reserve, and is never reduced.
+// The size of the state store's cache on a host without a limit.
+constexpr std::uint64_t store_cache_mib = 64;
+
+// A cache that the operator has made larger than that is part of the reserve, and is never reduced.
 bool has_enlarged_cache(const Config& config) {
   return needs_journal(config) && config.journal.state_store == "rocksdb" &&
-         config.journal.state_store_cache_mib > Journal().state_store_cache_mib;
+         config.journal.state_store_cache_mib > store_cache_mib;
 }
 
 std::uint64_t reserve_of(const Config& config) {
@@ -132,6 +135,8 @@ std::size_t MemoryBudget::producer_bytes() const {
 std::size_t MemoryBudget::uncommitted_bytes() const { return producer_bytes() / 2 / lanes_; }
 
 std::size_t MemoryBudget::store_cache_bytes() const {
+  if (cache_bytes_ == 0)
+    return limit_bytes_ == UINT64_MAX ? store_cache_mib * one_mib : share(store_cache_percent);
   return has_enlarged_cache_ ? cache_bytes_ : std::min(cache_bytes_, share(store_cache_percent));
 }
 

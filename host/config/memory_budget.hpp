@@ -58,7 +58,7 @@ class MemoryBudget {
   std::uint32_t lanes_;
   std::uint32_t row_percent_;
   std::size_t source_count_;  // at least 1
-  std::size_t cache_bytes_;   // as configured
+  std::size_t cache_bytes_;   // as configured, or 0
   bool has_enlarged_cache_;
   bool has_kafka_;
   bool has_journal_;
