@@ -46,7 +46,6 @@
 #include "host/process/clock.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
-#include "host/process/free_memory.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/memory_limit.hpp"
 #include "host/process/problems.hpp"
@@ -395,26 +394,11 @@ void Host::make_shedder() {
   options.interval = std::chrono::milliseconds(config_.node.memory_poll_ms);
   options.lane_count = lanes_->count();
   options.used_bytes = [] { return control::read_memory_used(); };
-  options.count = [this](std::uint32_t lane, std::uint32_t now_tick, engine::Shedding::OnCensus done) {
-    lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](engine::Lane& self) {
-      self.count_sheddable(now_tick, [done](const engine::ShedCandidates& candidates) {
-        // Memory that this thread has freed is released first, because it would otherwise be measured as in
-        // use.
-        process::release_free_memory();
-        done(candidates);
-      });
-    });
-  };
-  options.shed = [this](std::uint32_t lane, const engine::ShedCommand& command, engine::Shedding::Shed done) {
+  options.shed = [this](std::uint32_t lane, const engine::ShedCommand& command,
+                        control::MemoryShedder::OnShed done) {
     lanes_->lane(LaneIndex{lane}).put([command, done = std::move(done)](engine::Lane& self) {
-      self.shed(command, done);
+      done(self.shed(command));
     });
-  };
-  options.name_of = [this](engine::TypeNumber number) {
-    for (const auto& open : types_.all()) {
-      if (open->number == number) return open->name;
-    }
-    return std::string("?");
   };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   options.inform = [](const std::string& text) { spdlog::info("{}", text); };

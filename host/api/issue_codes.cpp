@@ -136,8 +136,7 @@ constexpr IssueCode all_issue_codes[] = {
                   "that late"},
     {.code = "memory_over_limit",
      .message = "the host uses more memory than its limit",
-     .next_step = "set on_memory_pressure = \"passivate\" for types whose state can be restored, or restart "
-                  "with more memory and a higher node.memory_limit"},
+     .next_step = "restart with more memory and a higher node.memory_limit"},
     {.code = "row_memory_full",
      .cause = "at 100 %, input that adds rows or reminders waits",
      .next_step =

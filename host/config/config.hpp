@@ -50,7 +50,7 @@ struct Node {
   // Passivate entities at this percentage of the limit; 0 disables this.
   std::uint32_t memory_shed_percent = 80;
   std::uint32_t memory_shed_target_percent = 75;
-  std::uint32_t memory_poll_ms = 5'000;
+  std::uint32_t memory_poll_ms = 50;
   // Where the modules that an application names by path may be, besides those in the host's own file.
   std::vector<std::filesystem::path> module_directories;
   bool accept_modules = false;            // the host runs uploaded modules
@@ -219,9 +219,9 @@ struct EntityType {
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::string erase_after = "never";      // "never", or the time without a change before erasure
   std::optional<std::uint32_t> active_entities_max;
-  std::string eviction = "tinylfu";         // lru or tinylfu
-  std::string on_memory_pressure = "keep";  // keep or passivate
-  std::string stop_message;                 // the last message to a passivating entity; empty for none
+  std::string eviction = "tinylfu";  // lru or tinylfu
+  std::string on_memory_pressure;    // keep or passivate; if empty, it depends on the type
+  std::string stop_message;          // the last message to a passivating entity; empty for none
   std::uint32_t stop_timeout_ms = 10'000;
   std::string on_failure = "stop";  // stop, restart or park (refuse messages until unparked)
   std::uint32_t backoff_min_ms = 200;

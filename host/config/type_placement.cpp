@@ -35,7 +35,7 @@ void check_workers(const EntityType& type, std::vector<Problem>& problems) {
   constexpr std::string_view always_runs = "a worker is never passivated";
   excluded.check(type.passivate_after != "never", "passivate_after", always_runs);
   excluded.check(type.active_entities_max.has_value(), "active_entities_max", always_runs);
-  excluded.check(type.on_memory_pressure != "keep", "on_memory_pressure", always_runs);
+  excluded.check(type.on_memory_pressure == "passivate", "on_memory_pressure", always_runs);
   excluded.check(type.remember_entities, "remember_entities", "a worker always starts with its shard");
   excluded.check(type.erase_after != "never", "erase_after", "a worker lives as long as its shard");
 }

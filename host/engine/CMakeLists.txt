@@ -40,7 +40,6 @@ shoal_library(shoal_engine PRECOMPILED lanes
     entities/memory/entity_activity.cpp
     entities/memory/inactive_states.cpp
     entities/memory/passivation.cpp
-    entities/memory/shedding.cpp
     entities/memory/stored_states.cpp
     entities/monitoring/captured_calls.cpp
     entities/monitoring/entity_audit.cpp

@@ -302,14 +302,6 @@ void Lane::with_source(SourceIndex source, const std::function<void(SourceReader
   if (SourceReader* reader = sources_.find(source)) act(*reader);
 }
 
-void Lane::count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done) {
-  ctx_.shards.shedding().count(ctx_.shards.sheddable(), now_tick, std::move(done));
-}
-
-void Lane::shed(const ShedCommand& command, Shedding::Shed done) {
-  ctx_.shards.shedding().shed(ctx_.shards.sheddable(), command, std::move(done));
-}
-
 void Lane::make_checkpoint(const journal::LogShard& shard) const {
   const Shard* found = ctx_.shards.find(shard);
   if (found != nullptr && found->is_open()) found->journal()->checkpoint().request();

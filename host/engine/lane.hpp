@@ -54,7 +54,7 @@ class Lane {
   Lane& operator=(const Lane&) = delete;
 
   const LaneCore& core() const { return core_; }
-  // Constructs a feature's part from `arguments`. Requires: called before `start`.
+  // Constructs a feature's part from `arguments`. Requires: called before `start`, or by a task.
   template <class Part, class... Arguments>
   void add_part(PartSchedule schedule, Arguments&... arguments) {
     parts_.push_back({schedule, std::make_unique<Part>(arguments...)});
@@ -186,10 +186,8 @@ class Lane {
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
   // Calls `act` with the source's reader, if this lane consumes the source.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
-  // `count_sheddable` takes a census of the entities that may be passivated under memory pressure, and `shed`
-  // passivates some of these entities. Both proceed by one bounded step per tick.
-  void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);
-  void shed(const ShedCommand& command, Shedding::Shed done);
+  // See ShardTable::shed.
+  ShedCandidates shed(const ShedCommand& command) { return ctx_.shards.shed(command); }
   // Requests a checkpoint (a full copy of the state) from a shard whose log has lost data. Does nothing
   // unless the shard is open on this lane.
   void make_checkpoint(const journal::LogShard& shard) const;

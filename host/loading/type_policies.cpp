@@ -115,6 +115,17 @@ engine::CommitIntervals commit_intervals_of(const config::Config& config, const 
   return {at_least_latency(0), at_least_latency(acknowledgement_ms), at_least_latency(state_ms)};
 }
 
+// By default, entities are passivated only if that frees their memory, and they can continue as they were.
+void read_memory_pressure(const config::Config& config, const config::EntityType& from,
+                          engine::TypePolicy& policy) {
+  const bool is_stored = from.durability != config::Durability::none &&
+                         config.journal.state_store == "rocksdb" && !from.replicated;
+  const bool must_run = from.has_workers() || from.remember_entities || !from.stop_message.empty();
+  policy.keeps_timers = from.on_memory_pressure.empty();
+  policy.is_shed =
+      from.on_memory_pressure.empty() ? is_stored && !must_run : from.on_memory_pressure == "passivate";
+}
+
 Result<engine::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
   engine::TypePolicy policy;
@@ -137,7 +148,6 @@ Result<engine::TypePolicy> read_policy(const config::EntityType& from, const mod
     SHOAL_TRY(unchanged, config::read_duration(from.erase_after, config::erase_after_max));
     policy.erase_after = unchanged;
   }
-  policy.is_shed = from.on_memory_pressure == "passivate";
   policy.eviction = from.eviction == "lru" ? engine::EvictionPolicy::lru : engine::EvictionPolicy::tinylfu;
   if (!from.stop_message.empty()) {
     policy.stop_message = modules::message_number(from.stop_message);
@@ -197,6 +207,7 @@ Result<engine::TypePolicy> type_policy(const config::Config& config, const modul
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   SHOAL_TRYV(read_replication(config, type, policy));
   read_pipeline(config, type.name, policy);
+  read_memory_pressure(config, config::settings_of(config, type.name), policy);
   policy.intervals = commit_intervals_of(config, type.name);
   if (type.behaviour.takes_alarms() && !policy.is_timed) {
     return error(ErrorCode::bad_config,

@@ -15,6 +15,14 @@ std::optional<std::uint32_t> active_max_of_shard(const TypePlan& plan) {
   return std::max<std::uint32_t>(1, of_all / plan.placement->shard_count());
 }
 
+bool is_at_pressure_max(const Passivation& shard) { return shard.active() + 1 > shard.pressure_max(); }
+
+// `share` is the shard's part of the type's limits, of which it gets the raise.
+double scaled_pressure_max(const Passivation& shard, double factor, double share) {
+  if (factor < 1) return std::min<double>(shard.pressure_max(), shard.active()) * factor;
+  return shard.pressure_max() + (is_at_pressure_max(shard) ? share * (factor - 1) : 0);
+}
+
 // The entities' failures are forgotten wherever the shard opens next, as they are after a restart.
 void unpark_all(LaneType& type, ShardId shard) {
   std::vector<std::string> ids;
@@ -130,7 +138,6 @@ void ShardTable::remove_reader(Shard& shard) {
 
 void ShardTable::retire(std::unique_ptr<Shard> shard) {
   shared_state_.lists.remove(*shard);
-  shedding_.forget(*shard);
   shard->begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) { SHOAL_ASSERT(false); });
   removed_.push_back(std::move(shard));
 }
@@ -194,6 +201,33 @@ void ShardTable::apply_limits() {
   }
 }
 
+ShedCandidates ShardTable::shed(const ShedCommand& command) {
+  std::uint64_t shards = 0;
+  for (const LaneType& type : types()) {
+    if (type.plan.policy.is_shed) type.for_each_with_readers([&shards](const Shard&) { ++shards; });
+  }
+  ShedCandidates candidates;
+  for (const LaneType& type : types()) {
+    if (!type.plan.policy.is_shed) continue;
+    double total = 0;
+    double full = 0;
+    type.for_each_with_readers([&](const Shard& shard) {
+      total += shard.passivation().pressure_max();
+      full += is_at_pressure_max(shard.passivation()) ? 1 : 0;
+    });
+    type.for_each_with_readers([&](Shard& shard) {
+      Passivation& passivation = shard.passivation();
+      std::optional<double> limit;
+      if (command.factor)
+        limit = scaled_pressure_max(passivation, *command.factor, total / std::max(full, 1.0));
+      passivation.set_pressure_max(limit, command.floor_bytes / shards);
+      candidates.entities += passivation.active();
+      candidates.reusable_bytes += passivation.reusable_bytes();
+    });
+  }
+  return candidates;
+}
+
 void ShardTable::expire_requests(std::int64_t now_ns) const {
   constexpr std::size_t expired_at_once = 8 * 1024;
   for_each([now_ns](const Shard& shard) {
@@ -222,16 +256,6 @@ void ShardTable::publish_loads() const {
 Shard* ShardTable::find(const journal::LogShard& shard) const {
   const auto found = by_log_.find(shard);
   return found == by_log_.end() ? nullptr : found->second.shard;
-}
-
-std::vector<Shard*> ShardTable::sheddable() const {
-  std::vector<Shard*> shards;
-  for (const LaneType& type : types()) {
-    type.for_each_with_readers([&shards](Shard& shard) {
-      if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
-    });
-  }
-  return shards;
 }
 
 }  // namespace shoal::engine

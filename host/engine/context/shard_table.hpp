@@ -14,7 +14,7 @@
 
 #include "host/engine/context/type_rollout.hpp"
 #include "host/engine/counters/read_ahead_status.hpp"
-#include "host/engine/entities/memory/shedding.hpp"
+#include "host/engine/entities/memory/shed_command.hpp"
 #include "host/engine/entities/shard.hpp"
 #include "host/engine/messages/envelope.hpp"
 #include "host/modules/number_map.hpp"
@@ -129,6 +129,9 @@ class ShardTable {
   void clear();
   // Divides each changed limit of active entities among the type's shards.
   void apply_limits();
+  // Changes the limits that memory pressure sets. A cut applies to all shards. A raise goes in equal parts to
+  // a type's shards that have reached their limits, so that memory moves from idle shards to busy ones.
+  ShedCandidates shed(const ShedCommand& command);
   // Passes the current time to each open shard's request deduplication and open asks, and frees some stored
   // request outcomes that have expired.
   void expire_requests(std::int64_t now_ns) const;
@@ -159,11 +162,6 @@ class ShardTable {
   // Requires: the shard is durable.
   Durable& durable(const Shard& shard) { return by_log_.at(shard.journal()->log_shard()); }
 
-  // `sheddable` returns the shards whose entities may be passivated under memory pressure, and `shedding` the
-  // component that passivates them.
-  std::vector<Shard*> sheddable() const;
-  Shedding& shedding() { return shedding_; }
-
  private:
   std::unique_ptr<Shard> make(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
                               std::int64_t now_ns);
@@ -176,7 +174,6 @@ class ShardTable {
   modules::NumberMap<TypeNumber, LaneType> types_;
   ByLog by_log_;
   std::deque<std::unique_ptr<Shard>> removed_;
-  Shedding shedding_;
 };
 
 }  // namespace shoal::engine

@@ -175,6 +175,7 @@ struct TypeCounters {
   std::atomic<std::uint64_t> to_start{0};
   std::atomic<std::uint64_t> reminders{0};      // pending reminders, as of the last tick
   std::atomic<std::uint64_t> reminders_run{0};  // reminders that have run successfully
+  std::atomic<std::uint64_t> shed{0};           // entities that were passivated under memory pressure
   std::atomic<std::uint64_t> expired{0};        // entities that `erase_after` has erased
   // The number of rows, the memory of rows and reminders, and the SaveMeter's warning, as of the last tick.
   std::atomic<std::uint64_t> rows{0};

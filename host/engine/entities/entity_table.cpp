@@ -19,6 +19,13 @@ std::uint64_t round_up(std::uint64_t value, std::uint64_t alignment) {
   return (value + alignment - 1) & ~(alignment - 1);
 }
 
+// The links of a block in the free list.
+std::uint64_t links_of(std::uint32_t previous, std::uint32_t next) {
+  return std::uint64_t{previous} << 32U | next;
+}
+std::uint32_t previous_of(std::uint64_t links) { return static_cast<std::uint32_t>(links >> 32U); }
+std::uint32_t next_of(std::uint64_t links) { return static_cast<std::uint32_t>(links); }
+
 }  // namespace
 
 void EntityTable::FreeChunk::operator()(std::byte* memory) const {
@@ -77,14 +84,36 @@ EntityTable::~EntityTable() {
 }
 
 std::uint32_t EntityTable::take_block() {
-  if (first_free_ != no_block)
-    return std::exchange(first_free_, static_cast<std::uint32_t>(block(first_free_)->hash_));
+  if (first_free_ != no_block) return std::exchange(first_free_, next_of(block(first_free_)->hash_));
   auto* entity = new (first_.occupy(next_block_)) Entity;
   entity->slot_offset_ = static_cast<std::uint16_t>(first_.slot_offset);
   entity->side_ = first_.side;
   entity->block_ = next_block_;
   if (second_ != nullptr) second_->has.push_back(false);
   return next_block_++;
+}
+
+void EntityTable::push_free(Entity& entity) {
+  if (first_free_ != no_block) {
+    std::uint64_t& links = block(first_free_)->hash_;
+    links = links_of(entity.block_, next_of(links));
+  }
+  entity.hash_ = std::exchange(first_free_, entity.block_);
+}
+
+bool EntityTable::drop_last_block() {
+  if (second_ != nullptr || next_block_ == 0 || in_block(next_block_ - 1) != nullptr) return false;
+  const std::uint64_t links = block(--next_block_)->hash_;
+  const std::uint32_t previous = previous_of(links);
+  const std::uint32_t next = next_of(links);
+  if (first_free_ == next_block_) {
+    first_free_ = next;
+  } else {
+    block(previous)->hash_ = links_of(previous_of(block(previous)->hash_), next);
+    if (next != no_block) block(next)->hash_ = links_of(previous, next_of(block(next)->hash_));
+  }
+  first_.vacate(next_block_);
+  return true;
 }
 
 void EntityTable::add_side(const SlotLayout& layout) {
@@ -146,7 +175,7 @@ void EntityTable::shrink() {
     if (const Entity* entity = in_block(number)) {
       index_.insert(entity->hash_, number);
     } else {
-      block(number)->hash_ = std::exchange(first_free_, number);
+      push_free(*block(number));
     }
   }
 }
@@ -155,6 +184,7 @@ Entity& EntityTable::insert(std::string_view id, std::uint64_t hash) {
   const std::uint32_t number = take_block();
   Entity* entity = block(number);
   entity->attachment = Entity::no_attachment;
+  entity->is_referenced_ = false;
   entity->hash_ = hash;
   entity->incarnation_ = next_incarnation();
   entity->id_size_ = static_cast<std::uint16_t>(id.size());
@@ -173,7 +203,7 @@ Entity& EntityTable::insert(std::string_view id, std::uint64_t hash) {
 void EntityTable::erase(Entity& entity) {
   index_.erase(entity.hash_, entity.block_);
   if (!entity.is_inline()) delete[] entity.heap_id();
-  entity.hash_ = std::exchange(first_free_, entity.block_);
+  push_free(entity);
   entity.incarnation_ = 0;
   --size_;
 }

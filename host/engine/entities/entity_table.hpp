@@ -15,6 +15,7 @@
 #include <cstring>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "host/base/hash_index.hpp"
@@ -37,6 +38,9 @@ class Entity {
   std::uint32_t block() const { return block_; }
   std::uint32_t incarnation() const { return incarnation_; }
   Side side() const { return side_; }
+  // The reference bit of the CLOCK algorithm (see Passivation).
+  void set_referenced() const { is_referenced_ = true; }
+  bool take_referenced() const { return std::exchange(is_referenced_, false); }
 
   // The index of the entity's Attachment in its shard, or no_attachment.
   std::uint32_t attachment = no_attachment;
@@ -55,7 +59,10 @@ class Entity {
 
   std::uint16_t slot_offset_ = 0;
   Side side_ = 0;
-  std::uint64_t hash_ = 0;  // in a free block, this holds the number of the next free block
+  mutable bool is_referenced_ = false;
+  // In a free block, the lower half is the number of the next free block. The upper half is that of the
+  // previous one, unless the block is the first.
+  std::uint64_t hash_ = 0;
   std::uint32_t block_ = 0;
   std::uint32_t incarnation_ = 0;  // 0 if the block is free
   std::uint16_t id_size_ = 0;
@@ -161,6 +168,11 @@ class EntityTable {
   // free blocks. The cost is proportional to `block_count`, and no pointer to a free block may be kept across
   // this call. Does nothing while the table has two sides.
   void shrink();
+  // Removes the last block if it is free, and returns whether it has. `free_empty_chunks` then frees the
+  // memory. Does nothing while the table has two sides.
+  bool drop_last_block();
+  // Frees the surplus cells near `hash`.
+  void shrink_index(std::uint64_t hash) { index_.shrink(hash); }
 
   std::uint64_t size() const { return size_; }
   // The memory of the cells and of the blocks in use.
@@ -255,6 +267,7 @@ class EntityTable {
     return last_incarnation_;
   }
   std::uint32_t take_block();
+  void push_free(Entity& entity);
 
   HashIndex<std::uint32_t> index_;
   std::unique_ptr<SecondSide> second_;  // null while the table has only one side

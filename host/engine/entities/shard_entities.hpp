@@ -25,6 +25,7 @@ class ShardEntities : private EntityTable {
   using EntityTable::block_count;
   using EntityTable::bytes;
   using EntityTable::cancel_move;
+  using EntityTable::drop_last_block;
   using EntityTable::drop_some;
   using EntityTable::find;
   using EntityTable::for_each;
@@ -39,6 +40,7 @@ class ShardEntities : private EntityTable {
   using EntityTable::prefetch_entity;
   using EntityTable::remove_side;
   using EntityTable::renew;
+  using EntityTable::shrink_index;
   using EntityTable::size;
   using EntityTable::slot;
 

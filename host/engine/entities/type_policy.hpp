@@ -70,6 +70,7 @@ struct TypePolicy {
   EvictionPolicy eviction = EvictionPolicy::tinylfu;
   // Whether entities may be passivated under memory pressure.
   bool is_shed = false;
+  bool keeps_timers = false;  // except for those with timers, which passivation would cancel
   // The last message that a passivating entity receives. The entity responds by calling `stop`.
   std::optional<MessageNumber> stop_message;
   std::chrono::milliseconds stop_timeout{10'000};  // after this time, the host stops the entity itself
@@ -149,6 +150,7 @@ class TypeMemory {
 
   EdgeCounters& edges() { return counters_->edges; }
   void turn_succeeded() { count(counters_->turns_succeeded); }
+  void entity_shed() { count(counters_->shed); }
   void entity_expired() { count(counters_->expired); }
   // Counts an entity that did not stop in time after its stop message.
   void stop_timed_out() { count(counters_->stop_timeouts); }

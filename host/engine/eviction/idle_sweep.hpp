@@ -47,17 +47,6 @@ class IdleSweep {
   // Requires: the block was added.
   void removed(std::uint32_t block) { stamps_[block] = absent_stamp; }
 
-  // An upper bound on the block numbers used so far.
-  std::uint32_t block_count() const { return static_cast<std::uint32_t>(stamps_.size()); }
-  // Returns the idle time of the block's entity (0 for a timestamp in the future), or nullopt for a free
-  // block.
-  // Requires: block < block_count().
-  std::optional<std::uint32_t> idle_ticks(std::uint32_t block, std::uint32_t now_tick) const {
-    const std::uint32_t stamp = stamps_[block];
-    if (stamp == absent_stamp) return std::nullopt;
-    return now_tick - stamp < ahead_max ? now_tick - stamp : 0;
-  }
-
   // Calls `visit(block)` for blocks that have timed out, and returns the number of blocks examined. At most
   // `blocks_max` blocks are examined, and the next call catches up. `visit` may remove or touch any block. A
   // block that `visit` leaves unchanged is visited again in the next pass over the table.

@@ -479,6 +479,7 @@ std::shared_ptr<OpenType> LaneGroup::make_type(std::shared_ptr<TypeRollout> roll
   opened->definition = policy.definition;
   opened->is_local = policy.is_local;
   opened->needs_ready_module = policy.needs_ready_module();
+  opened->is_shed = policy.is_shed;
   opened->requests = policy.requests;
   opened->row_budget = policy.row_budget;
   opened->rollout = std::move(rollout);

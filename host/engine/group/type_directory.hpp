@@ -39,6 +39,7 @@ struct OpenType {
   std::uint64_t definition = 0;    // see config::Application::definition_of
   bool is_local = false;           // all shards are on this host, and the cluster does not know of them
   bool needs_ready_module = true;  // see TypePolicy
+  bool is_shed = false;            // likewise
   // Which module versions run the type's entities, and how far a switch between versions has progressed.
   std::shared_ptr<TypeRollout> rollout;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane

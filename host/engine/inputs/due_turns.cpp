@@ -112,13 +112,12 @@ void DueTurns::passivate_idle() {
   const Outflow::Turns turns(outflow_);
   for (const LaneType& type : ctx_.shards.types()) {
     type.for_each_with_readers([this](Shard& shard) {
-      shard.passivation().passivate_idle(ctx_.turn);
+      shard.passivation().passivate_idle(ctx_.turn, [&] { return outflow_.may_passivate(shard); });
       if (!shard.is_durable()) return;
       shard.journal()->rows().free_erased(erased_rows_freed_a_tick);
       shard.journal()->reminders().free_erased(erased_rows_freed_a_tick);
     });
   }
-  ctx_.shards.shedding().step(ctx_.turn, ctx_.options.clock);
 }
 
 void DueTurns::publish_workers(const LaneType& type) const {

@@ -1,5 +1,6 @@
 #include "host/engine/inputs/ready_run.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -12,6 +13,7 @@ constexpr std::size_t timers_at_once = 256;
 // These turns share one commit, which matters when each has waited for a read from the state store.
 constexpr std::size_t ready_at_once = 1'024;
 constexpr std::uint32_t eviction_tries_at_once = 4'096;
+constexpr std::size_t shed_at_once = 1'024;  // in addition to what activations owe
 
 }  // namespace
 
@@ -99,20 +101,35 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
   ctx_.slice.count_turn();  // for the stop message, if any
 }
 
-// The attempts are bounded over all shards; the next round does the rest. Returns true if some entities were
-// evicted and more may have to be.
+// The attempts are bounded over all shards; the next round does the rest. Returns true if that round should
+// follow at once.
+//
+// What activations owe comes first. It is either evicted, or the full backlog stops further activations. The
+// rest of a lowered limit is evicted only after a round in which turns could run, so that neither starves.
 bool ReadyRun::evict() {
   std::vector<Shard*>& over_limit = ctx_.shared_state.lists[ShardList::over_limit];
   if (over_limit.empty()) return false;
+  StoreBacklog& backlog = outflow_.backlog();
+  if (backlog.is_full()) backlog.write();
+  const bool may_replays_shed = ctx_.shared_state.recovered_backlog + ctx_.shared_state.read_ahead_backlog <
+                                ctx_.options.store_backlog_bytes_max / 8;
+  const auto more = static_cast<std::uint32_t>(std::max<std::size_t>(shed_at_once / over_limit.size(), 1));
   const Outflow::Turns turns(outflow_);
   std::uint32_t tries = eviction_tries_at_once;
   std::uint32_t gone = 0;
   const std::vector<Shard*> shards = std::exchange(over_limit, {});
   auto next = shards.begin();
-  for (; next != shards.end() && tries > 0; ++next) gone += (*next)->passivation().evict(ctx_.turn, tries);
+  for (; next != shards.end() && tries > 0; ++next) {
+    Shard& shard = **next;
+    const Passivation::HasCapacity has_capacity = [&] { return outflow_.may_passivate(shard); };
+    const bool sheds_more = shard.is_open() ? !was_backlog_full_ || !shard.is_durable() : may_replays_shed;
+    gone += shard.passivation().evict(ctx_.turn, tries, has_capacity);
+    gone += shard.passivation().shed(ctx_.turn, sheds_more ? more : 0, has_capacity);
+  }
   // Shards that this round did not reach come first in the next one.
   over_limit.insert(over_limit.begin(), next, shards.end());
-  return gone > 0 && !over_limit.empty();
+  const bool was_full = std::exchange(was_backlog_full_, backlog.is_full());
+  return (gone > 0 || (was_full && !was_backlog_full_)) && !over_limit.empty();
 }
 
 }  // namespace shoal::engine

@@ -42,6 +42,7 @@ class ReadyRun {
   // An entity that cannot drain its mailbox within a time slice goes to the back of the ready queue. This
   // counts the queue's entries up to the last such entity. At 0, the SlowQueue may run again.
   std::size_t unfinished_ = 0;
+  bool was_backlog_full_ = false;  // the state store's, after the last evictions
 };
 
 }  // namespace shoal::engine

@@ -70,6 +70,11 @@ class Outflow {
             .for_own_messages = !router.local_is_full(),
             .in_other_hosts = remote == nullptr || !remote->holds_records()};
   }
+  // Whether the state store's backlog can take a state of the shard. A replay pauses at its own backlog, and
+  // must be able to evict the objects that it creates until then.
+  bool may_passivate(const Shard& shard) const {
+    return !shard.is_durable() || !shard.is_open() || !backlog_.is_full();
+  }
   // Whether the last `release` left outputs behind, because the Kafka producer was full.
   bool waits_for_producer() const { return waits_for_producer_; }
   // Releases outputs if necessary. Returns false if back-pressure forbids a turn that the lane itself starts,

@@ -86,6 +86,7 @@ void add_type_statuses(const HostParts& host, management::Status& status) {
     one.reminders_run_total = type->sum(&engine::TypeCounters::reminders_run);
     one.gate_waits_total = type->sum(&engine::TypeCounters::gate_waits);
     one.reordered_total = type->sum(&engine::TypeCounters::reordered);
+    one.shed_total = type->sum(&engine::TypeCounters::shed);
     one.expired_total = type->sum(&engine::TypeCounters::expired);
     one.rows = type->sum(&engine::TypeCounters::rows);
     one.row_memory_bytes = type->sum(&engine::TypeCounters::row_bytes);

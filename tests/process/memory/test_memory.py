@@ -1,11 +1,10 @@
-"""Goal: a host whose memory is short lets the longest idle entities leave it, those of types that may, and
-says so. Method: a real host with a limit of its own, and entities that hold real memory."""
+"""Goal: a host holds its memory limit by passivating the entities of the types that allow it, and says so.
+Method: a real host with a limit of its own, and entities that hold real memory."""
 
 import os
 import pathlib
 import re
 import sys
-import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
@@ -21,8 +20,7 @@ HELD_MAX = 300 * 1024 // HELD_KIBIBYTES  # so many entities fill the whole limit
 class Memory(unittest.TestCase):
     def start_host(self, policy, limit_mebibytes=300, **node):
         tables = {"modules": [{"path": MODULE}], "types.hoard": policy}
-        limits = {"memory_limit": f"{limit_mebibytes}MiB", "memory_poll_interval": "100ms"}
-        host = Host(tables, lanes=2, **limits, **node)
+        host = Host(tables, lanes=2, memory_limit=f"{limit_mebibytes}MiB", **node)
         self.addCleanup(host.close)
         return host.start_ready()
 
@@ -40,49 +38,48 @@ class Memory(unittest.TestCase):
         lines = host.get("/metrics")[1].splitlines()
         return [float(line.split(" ")[1]) for line in lines if line.startswith(sample + " ")][0]
 
-    def test_the_longest_idle_leave_until_there_is_room(self):
+    def test_a_durable_type_holds_the_limit_under_a_flood_by_default(self):
+        limit, rows, value_bytes, step = 256 * MEBIBYTE, 16_000, 20_000, 20
+        tables = {
+            "modules": [{"path": os.environ["SHOAL_TABLE_MODULE"]}],
+            "types.row": {"durability": "state", "shards": 8},
+            "types.loader": {"durability": "state", "shards": 1, "on_memory_pressure": "keep"},
+        }
+        host = self.enterContext(Host(tables, lanes=2, memory_limit=f"{limit}B")).start_ready()
+        for first in range(0, rows, step):
+            body = {"first": first, "count": step, "bytes": value_bytes}
+            connection = host.begin_ask("loader", "l", "load", body)
+            self.assertEqual(204, connection.getresponse().status)
+            connection.close()
+
+        def activated():
+            status = host.status()
+            return status["entities"] + status["memory"]["shed_total"]
+
+        host.wait_equal(rows + 1, activated, "each row is active or passivated")
+        status = pathlib.Path(f"/proc/{host.process.pid}/status").read_text()
+        self.assertLessEqual(int(re.search(r"VmHWM:\s*(\d+)", status)[1]) * 1024, limit)
+        self.assertNotIn("memory_over_limit", host.shoal("why")[1])
+        self.assertEqual(0, host.stop())
+
+    def test_entities_without_messages_leave_first(self):
         host = self.start_host({"on_memory_pressure": "passivate"})
         self.hold(host, "in-use")
-        self.hold(host, "n0")
-        held = 1
-        # The host keeps no order among idle times that differ by less than a quarter.
-        old = time.monotonic() + 5
-        host.wait(lambda: time.monotonic() >= old, "n0 is by far the longest idle")
-
-        def hold_more():
-            nonlocal held
-            for _ in range(min(20, HELD_MAX - held)):
-                self.hold(host, f"n{held}")
-                held += 1
+        for number in range(HELD_MAX):
+            self.hold(host, f"n{number}")
             self.assertEqual(HELD_KIBIBYTES, self.count(host, "in-use"))
-            return host.status()["memory"]["shed_total"] > 0
 
-        # In steps, so that many have been idle for longer than the one in use.
-        host.wait(hold_more, "entities leave the memory", 120, 0.05)
-        self.assertGreater(held * HELD_KIBIBYTES * 1024, 100 * MEBIBYTE)
+        def is_counted():
+            status = host.status()
+            shed = self.metric(host, 'shoal_type_entities_shed_total{type="hoard"}')
+            totals = {shed, status["memory"]["shed_total"], status["types"][0]["shed_total"]}
+            return totals == {HELD_MAX + 1 - status["entities"]}
 
-        def calm():
-            self.assertEqual(HELD_KIBIBYTES, self.count(host, "in-use"), "it has messages all the time")
-            memory = host.status()["memory"]
-            return memory if not memory["shedding"] else None
-
-        memory = host.wait(calm, "the memory is below the target")
-        self.assertEqual(300 * MEBIBYTE, memory["limit_bytes"])
-        self.assertLess(memory["used_bytes"], 300 * MEBIBYTE * 80 // 100)
-        self.assertEqual(memory["shed_total"], host.status()["types"][0]["shed_total"])
-        shed = self.metric(host, 'shoal_type_entities_shed_total{type="hoard"}')
-        self.assertEqual(memory["shed_total"], shed)
+        host.wait(is_counted, "the status and the metric count the passivated entities")
+        self.assertLess(host.status()["entities"], HELD_MAX)
+        self.assertLess(host.status()["memory"]["used_bytes"], 300 * MEBIBYTE)
         self.assertEqual(300 * MEBIBYTE, self.metric(host, "shoal_memory_limit_bytes"))
-        self.assertEqual(0, self.metric(host, "shoal_memory_shedding"))
-        self.assertEqual(held + 1 - memory["shed_total"], host.status()["entities"])
-
-        self.assertEqual(0, self.count(host, "n0"), "it began anew")
-        host.says("no longer passivating entities")
-        log = host.log(1000)
-        self.assertRegex(log, r"of 300.0 MiB \(\d+ %\) are in use: passivating entities until")
-        self.assertRegex(log, r"passivated \d+ entities that were idle for at least \d+ s \(hoard")
-        # The status is of the host's latest look, this line of the look that ended the shedding.
-        self.assertLess(int(re.search(r"\((\d+) %\) are in use: no longer", log).group(1)), 75)
+        host.says("of 300 MiB are in use: limiting the number of active entities")
         self.assertEqual(0, host.stop())
 
     def test_a_type_that_may_not_keeps_its_entities_and_the_log_says_what_to_do(self):
@@ -103,6 +100,13 @@ class Memory(unittest.TestCase):
         for text in ("[memory_over_limit]", "on_memory_pressure", "node.memory_limit"):
             host.wait(lambda text=text: text in host.shoal("why")[1], f"why says {text}", every=0.2)
         self.assertEqual(200, host.get("/healthz")[0])
+
+    def test_why_advises_no_setting_that_is_in_effect(self):
+        host = self.start_host({"on_memory_pressure": "passivate"}, limit_mebibytes=80)
+        tell = {"message": "hold", "body": str(100 * 1024), "receipt": "processed", "timeout_ms": 20_000}
+        self.assertEqual(200, host.request("POST", "/v1/entities/hoard/large/tell", tell)[0])
+        host.wait(lambda: "[memory_over_limit]" in host.shoal("why")[1], "why warns", every=0.2)
+        self.assertNotIn("on_memory_pressure", host.shoal("why")[1])
 
     def test_nobody_looks_where_it_is_off(self):
         host = self.start_host({"on_memory_pressure": "passivate"}, 50, memory_shed_percent=0)

@@ -5,18 +5,12 @@
 
 namespace shoal::engine {
 
-namespace {
-
-constexpr std::chrono::hours never_idle{24 * 365 * 6};
-
-}  // namespace
-
 EntityActivity::EntityActivity(const ShardContext& context)
     : context_(context), active_max_(context.policy.active_max) {
   const TypePolicy& policy = context.policy;
-  if (policy.passivate_after || policy.is_shed) {
-    const auto timeout = policy.passivate_after.value_or(never_idle);
-    const std::int64_t ticks = (std::chrono::nanoseconds(timeout).count() - 1) / IdleSweep::tick_ns + 1;
+  if (policy.passivate_after) {
+    const std::chrono::nanoseconds timeout = *policy.passivate_after;
+    const std::int64_t ticks = (timeout.count() - 1) / IdleSweep::tick_ns + 1;
     idle_.emplace(static_cast<std::uint32_t>(std::min<std::int64_t>(ticks, INT32_MAX)),
                   IdleSweep::tick_of(context.now_ns));
   }

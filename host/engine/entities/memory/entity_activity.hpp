@@ -26,9 +26,14 @@ class EntityActivity {
       eviction_->added(entity.block(), entity.hash());
       note_over_limit();
     }
+    if (++size_ > pressure_max_) [[unlikely]] {
+      owed_ += evictions_per_activation;
+      note_over_limit();
+    }
   }
   // Only messages count as activity. An entity that runs nothing but timers is idle.
   [[gnu::always_inline]] void touch(const Turn& turn, const Entity& entity) {
+    entity.set_referenced();
     if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
     if (eviction_) eviction_->touched(entity.block(), entity.hash());
   }
@@ -37,12 +42,13 @@ class EntityActivity {
     if (idle_) idle_->prefetch(block);
   }
   void remove(const Entity& entity) {
+    --size_;
     if (idle_) idle_->removed(entity.block());
     if (eviction_) eviction_->removed(entity.block());
   }
 
-  // Returns the time of each entity's last message. Returns null if entities are passivated neither for being
-  // idle nor under memory pressure.
+  std::uint32_t size() const { return size_; }
+  // Returns the time of each entity's last message, or null if idle entities are not passivated.
   IdleSweep* idle() { return idle_ ? &*idle_ : nullptr; }
 
   const std::optional<std::uint32_t>& active_max() const { return active_max_; }
@@ -52,6 +58,13 @@ class EntityActivity {
   // Returns the EntityTable block number of the entity to evict, or nullopt if the shard is within its limit.
   // Requires: there is a limit.
   std::optional<std::uint32_t> victim() const { return eviction_->victim(); }
+  // The limit that memory pressure sets, in addition to `active_max`. UINT32_MAX means that there is none.
+  std::uint32_t pressure_max() const { return pressure_max_; }
+  void set_pressure_max(std::uint32_t limit) { pressure_max_ = limit; }
+  // The evictions that are owed for the activations above that limit.
+  std::uint32_t owed() const { return owed_; }
+  void set_owed(std::uint32_t evictions) { owed_ = evictions; }
+
   // Adds the shard to the lane's work list `over_limit`, unless the shard is already listed.
   void note_over_limit() {
     if (!std::exchange(is_listed_, true)) context_.enlist(ShardList::over_limit);
@@ -60,10 +73,16 @@ class EntityActivity {
   void unlisted() { is_listed_ = false; }
 
  private:
+  // More than one, so that a shard approaches a lowered limit however fast its input is.
+  static constexpr std::uint32_t evictions_per_activation = 2;
+
   std::optional<IdleSweep> idle_;
   std::unique_ptr<Eviction> eviction_;  // null if there is no limit
   const ShardContext& context_;
   std::optional<std::uint32_t> active_max_;
+  std::uint32_t size_ = 0;
+  std::uint32_t pressure_max_ = UINT32_MAX;
+  std::uint32_t owed_ = 0;
   bool is_listed_ = false;
 };
 

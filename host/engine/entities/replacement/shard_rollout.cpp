@@ -84,7 +84,7 @@ ShardRollout::Outcome ShardRollout::visit_entities(Turn& turn) {
   if (queued_ >= queued_switches_max) queued_ = 0;
   const Generations& generations = needs_.context.generations();
   for (std::uint32_t cost = 0; cost < step_cost_max; ++cost, ++next_block_) {
-    if (next_block_ == needs_.entities.block_count()) return end_pass(now_ns);
+    if (next_block_ >= needs_.entities.block_count()) return end_pass(now_ns);
     const Entity* entity = needs_.entities.in_block(next_block_);
     if (entity == nullptr) {
       if (generations.is_final()) needs_.entities.move_empty(next_block_, generations.side_of(0));

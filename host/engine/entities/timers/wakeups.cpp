@@ -96,8 +96,10 @@ void Wakeups::await_state(const Reminders::Due& due, std::uint64_t hash, std::in
 // If more entities arrived than may stay active, they would be evicted and requested again, and those
 // requests would keep the reminders of the remaining ones from running.
 bool Wakeups::awaits_many_states(std::int64_t now_ms) const {
-  const std::size_t limit =
-      std::clamp<std::size_t>(activity_.active_max().value_or(UINT32_MAX) / 2, 1, awaited_states_max);
+  const std::uint32_t active_max =
+      std::min(activity_.active_max().value_or(UINT32_MAX), activity_.pressure_max());
+  const std::size_t limit = std::clamp<std::size_t>(active_max / 2, 1, awaited_states_max);
+  if (activity_.owed() > 4 * limit) return true;  // eviction has fallen two batches behind
   return awaiting_state_.size() >= limit && now_ms < last_request_ms_ + state_timeout_ms;
 }
 

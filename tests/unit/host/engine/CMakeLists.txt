@@ -58,7 +58,6 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     entities/waiting_turns_test.cpp
     eviction/eviction_test.cpp
     eviction/frequency_sketch_test.cpp
-    eviction/idle_census_test.cpp
     eviction/idle_sweep_test.cpp
     outputs/ask_window_test.cpp
     entities/failures/circuit_breaker_test.cpp

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 #include "host/engine/lane.hpp"
 #include "tests/waiting.hpp"
@@ -57,15 +58,21 @@ class StoppableClock {
   Time wall_;
 };
 
+class TickFlag : public LanePart {
+ public:
+  explicit TickFlag(std::shared_ptr<std::atomic<bool>> has_ticked) : has_ticked_(std::move(has_ticked)) {}
+  void tick() override { *has_ticked_ = true; }
+
+ private:
+  std::shared_ptr<std::atomic<bool>> has_ticked_;
+};
+
 // Waits for the end of a tick that begins after this call. A lane applies limits and publishes its gauges
-// only in ticks. It answers a count inside of a tick, and runs the task that is put there after that tick.
+// only in ticks.
 inline void await_tick(Lane& lane) {
   const auto has_ticked = std::make_shared<std::atomic<bool>>(false);
-  lane.put([has_ticked](Lane& self) {
-    self.count_sheddable(0, [has_ticked, &self](const ShedCandidates&) {
-      self.put([has_ticked](Lane&) { *has_ticked = true; });
-    });
-  });
+  lane.put(
+      [has_ticked](Lane& self) { self.add_part<TickFlag>({.tick = TickStage::after_gauges}, has_ticked); });
   EXPECT_TRUE(comes_true([&] { return has_ticked->load(); })) << "the lane does not tick";
 }
 

@@ -54,6 +54,20 @@ TEST_F(TypePoliciesTest, WhoHasNoEventsHasAState) {
               HasSubstr("the type has no events"));
 }
 
+TEST_F(TypePoliciesTest, ByDefaultPressurePassivatesOnlyWhatContinuesUnchanged) {
+  ASSERT_EQ(refusal("durable", "register", config::Durability::state), "");
+  const auto is_shed = [this](const std::function<void(config::Config&, config::EntityType&)>& change) {
+    config::Config config;
+    change(config, config.types.emplace_back(named("register", config::Durability::state)));
+    return type_policy(config, *registry_.find_type("register")).value().is_shed;
+  };
+  EXPECT_TRUE(is_shed([](auto&, auto&) {}));
+  EXPECT_FALSE(is_shed([](auto&, auto& type) { type.on_memory_pressure = "keep"; }));
+  EXPECT_FALSE(is_shed([](auto&, auto& type) { type.durability = config::Durability::none; }));
+  EXPECT_FALSE(is_shed([](auto&, auto& type) { type.remember_entities = true; }));
+  EXPECT_FALSE(is_shed([](auto& config, auto&) { config.journal.state_store = "memory"; }));
+}
+
 TEST_F(TypePoliciesTest, RowsNeedAJournalAndNoCopiesOfTheState) {
   shoal_entity_type table{};
   table.size = sizeof table;

@@ -101,7 +101,6 @@ TEST_F(TurnLeasePart, NoEntityIsPassivated) {
   messages_.run();
   expire();
   for (int ticks = 0; ticks < 30; ++ticks, pass_ms(100)) EXPECT_EQ(run_all(), Lines{});
-  EXPECT_FALSE(shard().passivation().shed(ctx_.turn, 0));
   extend();
   for (int ticks = 0; ticks < 30; ++ticks, pass_ms(100)) run_all();
   EXPECT_EQ(shard().entity_count(), 0U);

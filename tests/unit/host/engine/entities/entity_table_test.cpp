@@ -29,6 +29,17 @@ TEST(EntityTableTest, FindsIdsOfEveryLength) {
   EXPECT_EQ(find(table, std::string(1025, 'x')), nullptr);
 }
 
+TEST(EntityTableTest, DroppingTheLastBlocksKeepsTheOtherFreeOnes) {
+  EntityTable table({8, 8});
+  for (int number = 0; number < 8; ++number) insert(table, std::to_string(number));
+  EXPECT_FALSE(table.drop_last_block());
+  for (const char* id : {"6", "0", "7", "2", "4", "5"}) table.erase(*find(table, id));
+  while (table.drop_last_block()) continue;
+  EXPECT_EQ(table.block_count(), 4U);
+  for (const std::uint32_t block : {2U, 0U, 4U})
+    EXPECT_EQ(insert(table, "new" + std::to_string(block)).block(), block);
+}
+
 TEST(EntityTableTest, IdsAreArbitraryBytes) {
   EntityTable table({8, 8});
   const std::string zero("\0", 1);

@@ -1,122 +1,82 @@
-// Goal: a lane counts and passivates for want of memory in bounded steps, the chosen ones only, and only of
-// types that may. Method: two real lanes and the module "script"; orders given by hand.
-#include "host/engine/entities/memory/shedding.hpp"
+// Goal: a lane holds the limits that memory pressure sets, and passivates nothing into a full backlog.
+// Method: fakes, and commands that are given by hand.
+#include <string>
 
-#include <gtest/gtest.h>
-
-#include <future>
-
-#include "host/engine/messages/lane_clock.hpp"
-#include "tests/unit/host/engine/script_lanes.hpp"
+#include "host/engine/inputs/ready_run.hpp"
+#include "tests/unit/host/engine/lane_fakes.hpp"
 
 namespace shoal::engine {
 namespace {
 
-using namespace std::chrono_literals;
-
-class SheddingTest : public ScriptLanes {
+class SheddingPart : public LanePartTest {
  protected:
-  explicit SheddingTest(bool is_shed = true)
-      : ScriptLanes([is_shed](TypePolicy& policy) { policy.is_shed = is_shed; }) {}
-
-  static std::uint32_t now_tick() { return IdleSweep::tick_of(steady_ns()); }
-
-  ShedCandidates count() {
-    std::promise<ShedCandidates> promise;
-    lanes_[0]->put([&](Lane& lane) {
-      lane.count_sheddable(now_tick(), [&](const ShedCandidates& census) { promise.set_value(census); });
-    });
-    return promise.get_future().get();
+  static TypePolicy shed_policy() {
+    TypePolicy policy;
+    policy.is_shed = true;
+    return policy;
   }
-  std::uint64_t shed(const ShedCommand& command) {
-    std::promise<std::uint64_t> promise;
-    lanes_[0]->put([&](Lane& lane) {
-      lane.shed(command, [&](const std::map<TypeNumber, std::uint64_t>& types) {
-        promise.set_value(types.empty() ? 0 : types.at(default_type_));
-      });
-    });
-    return promise.get_future().get();
+  // Activates new entities in the shard, without evicting any.
+  void activate(int count, char shard_digit = '0') {
+    for (; count > 0; --count) {
+      tell("n" + std::to_string(next_id_++) + shard_digit, "x");
+      messages_.run();
+    }
   }
+  std::uint64_t settle() {
+    while (ready_.run_ready()) continue;
+    return shard().entity_count();
+  }
+
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
+  int next_id_ = 0;
 };
 
-TEST_F(SheddingTest, TheChosenOnesGoAndAreCounted) {
-  for (int i = 0; i < 100; ++i) tell("n" + std::to_string(i) + "x0", "note old");
-  tell("other1", "note of the other lane");
-  EXPECT_EQ(answer("n99x0", "read"), "old");
-  EXPECT_EQ(answer("other1", "read"), "of the other lane");
-  EXPECT_EQ(count().idle.total(), 100U);
-  EXPECT_EQ(
-      shed({.now_tick = now_tick(), .all_from_ticks = UINT32_MAX, .some_from_ticks = 0, .some_max = 30}),
-      30U);
-  EXPECT_EQ(entities(), 71U);
-  const ShedCandidates left = count();
-  EXPECT_EQ(left.idle.total(), 70U);
-  EXPECT_GT(left.reusable_bytes, 0U);
-  EXPECT_EQ(shed({.now_tick = now_tick(), .all_from_ticks = 0}), 70U);
-  EXPECT_EQ(answer("n5x0", "read"), "");
-  EXPECT_EQ(answer("other1", "read"), "of the other lane");
+TEST_F(SheddingPart, TheLimitBeginsAtTheNumberOfEntitiesAndIsScaledAndRemoved) {
+  add_shards(shed_policy());
+  activate(40);
+  EXPECT_EQ(ctx_.shards.shed({.factor = 1}).entities, 40U);
+  activate(10);
+  EXPECT_EQ(settle(), 40U);
+  ctx_.shards.shed({.factor = 0.5});
+  EXPECT_EQ(settle(), 20U);
+  EXPECT_GT(ctx_.shards.shed({.factor = 1.5}).reusable_bytes, 0U);
+  activate(20);
+  EXPECT_EQ(settle(), 31U) << "with the raise of the empty shard's floor";
+  ctx_.shards.shed({});
+  activate(20);
+  EXPECT_EQ(settle(), 51U);
 }
 
-TEST_F(SheddingTest, WhoHasHadAMessageSinceStays) {
-  tell("a0", "note old");
-  tell("b0", "note old");
-  EXPECT_EQ(answer("b0", "read"), "old");
-  const std::uint32_t before = now_tick();
-  EXPECT_TRUE(comes_true([&] { return now_tick() >= before + 5; }));
-  EXPECT_EQ(answer("b0", "read"), "old");
-  EXPECT_EQ(shed({.now_tick = before + 5, .all_from_ticks = 4}), 1U);
-  EXPECT_EQ(answer("a0", "read"), "");
-  EXPECT_EQ(answer("b0", "read"), "old");
+TEST_F(SheddingPart, ARaiseGoesToTheShardsThatNeedIt) {
+  add_shards(shed_policy());
+  activate(10);
+  activate(30, '1');
+  ctx_.shards.shed({.factor = 1.25});  // both are at their limits
+  activate(20);
+  EXPECT_EQ(settle(), 15U);
+  ctx_.shards.shed({.factor = 1.5});
+  activate(40);
+  EXPECT_EQ(settle(), 40U);
 }
 
-TEST_F(SheddingTest, WhoKeepsMessagesStays) {
-  tell("a0", "gate kept");
-  tell("b0", "note old");
-  EXPECT_EQ(answer("b0", "read"), "old");
-  EXPECT_EQ(shed({.now_tick = now_tick(), .all_from_ticks = 0}), 1U);
-  tell("a0", "open");
-  EXPECT_EQ(notes("a0", "kept"), "kept");
+TEST_F(SheddingPart, ATypeThatKeepsItsEntitiesHasNoLimit) {
+  add_shards();
+  activate(10);
+  EXPECT_EQ(ctx_.shards.shed({.factor = 0}).entities, 0U);
+  EXPECT_EQ(settle(), 10U);
 }
 
-TEST_F(SheddingTest, ManyGoInSeveralSteps) {
-  constexpr std::uint64_t many_entities = 3 * Shedding::shed_at_once;
-  for (std::uint64_t i = 0; i < many_entities; ++i) tell("n" + std::to_string(i) + "x0", "note old");
-  EXPECT_EQ(answer("n0x0", "read"), "old");
-  const auto start = Clock::now();
-  EXPECT_EQ(shed({.now_tick = now_tick(), .all_from_ticks = 0}), many_entities);
-  // A step a tick of 100 ms; the first may come at once.
-  EXPECT_GE(Clock::now() - start, 200ms);
-  EXPECT_EQ(entities(), 0U);
-}
-
-class RetainedTypeTest : public SheddingTest {
- protected:
-  RetainedTypeTest() : SheddingTest(false) {}
-};
-
-TEST_F(RetainedTypeTest, ATypeThatMayNotIsNeitherCountedNorShed) {
-  tell("a0", "note old");
-  EXPECT_EQ(answer("a0", "read"), "old");
-  EXPECT_EQ(count().idle.total(), 0U);
-  EXPECT_EQ(shed({.now_tick = now_tick(), .all_from_ticks = 0}), 0U);
-  EXPECT_EQ(answer("a0", "read"), "old");
-}
-
-class StopMessageShedTest : public ScriptLanes {
- protected:
-  StopMessageShedTest()
-      : ScriptLanes([](TypePolicy& policy) {
-          policy.is_shed = true;
-          policy.stop_message = modules::message_number("bye");
-        }) {}
-};
-
-TEST_F(StopMessageShedTest, ItGetsItsStopMessageAndWhatComesMeanwhileTheNextOne) {
-  tell("a0", "will b1;note old");
-  EXPECT_EQ(answer("a0", "read"), "old");
-  lanes_[0]->put([](Lane& lane) { lane.shed({.all_from_ticks = 0}, [](const auto&) {}); });
-  EXPECT_EQ(notes("b1", "a0 2"), "a0 2");
-  EXPECT_EQ(answer("a0", "read"), "");
+TEST_F(SheddingPart, EvictionWaitsForTheBacklogAndThenLetsTurnsRunFirst) {
+  open_durable(shed_policy());
+  activate(20);
+  ctx_.shards.shed({.factor = 0.5});
+  activate(1);
+  ctx_.shared_state.store_backlog += ctx_.options.store_backlog_bytes_max;
+  EXPECT_EQ(settle(), 21U);
+  ctx_.shared_state.store_backlog -= ctx_.options.store_backlog_bytes_max;
+  EXPECT_TRUE(ready_.run_ready());
+  EXPECT_EQ(shard().entity_count(), 19U) << "only what the activation owes";
+  EXPECT_EQ(settle(), 10U);
 }
 
 }  // namespace
