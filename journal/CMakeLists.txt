@@ -11,6 +11,7 @@ shoal_library(shoal_journal
           store/store_thread.cpp writer.cpp file/writer_file.cpp file/file_observer.cpp
           kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
           file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp state_store.cpp
+          bookmark.cpp file/read_cursor.cpp file/volume_indexes.cpp
   LINKS Threads::Threads)
 target_link_libraries(shoal_journal PRIVATE PkgConfig::ISAL)
 # An object of its own, which tests/compat replaces.

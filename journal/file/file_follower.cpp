@@ -13,11 +13,11 @@ FileFollower::FileFollower(Storage& storage, FileLog& log, std::mutex& mutex, Op
                              deliver(std::move(result));
                            }}) {}
 
-void FileFollower::follow(const std::string& type, ShardId shard, ReadFrom) {
+void FileFollower::follow(const std::string& type, ShardId shard, ReadFrom from) {
   const LogShard key{type_number(type), shard};
   handed_over_.erase(key);
   SHOAL_ASSERT(following_.try_emplace(key, Following{++tickets_}).second);
-  command(key, Start{{type, shard}, tickets_});
+  command(key, Start{{type, shard}, tickets_, std::move(from)});
 }
 
 void FileFollower::unfollow(LogShard shard) {
@@ -36,6 +36,11 @@ void FileFollower::hand_over(LogShard shard) {
   const auto at = following_.find(shard);
   if (at != following_.end() && at->second.cursor) handed_over_[shard] = *at->second.cursor;
   unfollow(shard);
+}
+
+std::optional<ReadCursor> FileFollower::handed_over(LogShard shard) const {
+  const auto at = handed_over_.find(shard);
+  return at == handed_over_.end() ? std::nullopt : std::optional(at->second);
 }
 
 std::optional<ReadCursor> FileFollower::take_handed_over(LogShard shard) {
@@ -84,7 +89,7 @@ bool FileFollower::work() {
   lock.unlock();
   for (const auto& [shard, start] : commands) {
     logs_.unfollow(shard);
-    if (start) logs_.follow(start->name, start->ticket);
+    if (start) logs_.follow(start->name, start->ticket, start->from);
   }
   if (refresh_ns) logs_.refresh(*refresh_ns);
   if (has_capacity) logs_.step();

@@ -36,7 +36,8 @@ class FileFollower final : public LogFollower {
   void hand_over(LogShard shard) override;
   void refresh(std::int64_t now_ns) override;
   std::optional<Followed> take() override;
-  // Returns the cursor that `hand_over` has left for the shard, and forgets it.
+  // Returns the cursor that `hand_over` has left for the shard. The second function also forgets it.
+  std::optional<ReadCursor> handed_over(LogShard shard) const;
   std::optional<ReadCursor> take_handed_over(LogShard shard);
 
   // Whether `work` has something to do. Requires: the mutex is held. [log]
@@ -52,6 +53,7 @@ class FileFollower final : public LogFollower {
   struct Start {
     ShardName name;
     std::uint64_t ticket = 0;
+    ReadFrom from;
   };
 
   void command(LogShard shard, std::optional<Start> start);

@@ -34,6 +34,8 @@ FileLaneLog::~FileLaneLog() = default;
 void FileLaneLog::claim(ClaimRequest request) {
   const LogShard shard{type_number(request.type), request.shard};
   SHOAL_ASSERT(!shards_.contains(shard));
+  if (const auto cursor = follower_.handed_over(shard))
+    request.bookmark = encode_cursor(log_->journal(), shard, *cursor);
   {
     const std::lock_guard lock(mutex_);
     queued_claims_.push_back(std::move(request));
@@ -44,12 +46,17 @@ void FileLaneLog::claim(ClaimRequest request) {
 void FileLaneLog::read(LogShard shard, ReadFrom from) {
   const auto at = shards_.find(shard);
   SHOAL_ASSERT(at != shards_.end());
+  std::optional<ReadCursor> cursor = follower_.take_handed_over(shard);
+  if (!cursor || cursor->next > from.sequence) cursor = decode_cursor(log_->journal(), shard, from.bookmark);
   {
     const std::lock_guard lock(mutex_);
-    queued_reads_.push_back(
-        {shard, at->second.epoch, from.sequence, at->second.submitted, follower_.take_handed_over(shard)});
+    queued_reads_.push_back({shard, at->second.epoch, from.sequence, at->second.submitted, cursor});
   }
   on_command();
+}
+
+std::string FileLaneLog::bookmark(LogShard shard) const {
+  return log_->bookmark(shard, shards_.at(shard).epoch, shards_.at(shard).next);
 }
 
 void FileLaneLog::give_back(const ReadChunk& chunk) {
@@ -265,7 +272,13 @@ void FileLaneLog::idle() {
 }
 
 // Yields when a commit is waiting, but always performs at least one claim or one step of a claim's scan.
+// The earliest bookmark goes first, so that the later claims find their part of a volume indexed.
 void FileLaneLog::do_claims() {
+  std::ranges::stable_sort(claims_, {}, [this](const ClaimRequest& claim) {
+    return decode_cursor(log_->journal(), {type_number(claim.type), claim.shard}, claim.bookmark)
+        .value_or(ReadCursor{})
+        .position;
+  });
   while (!claims_.empty()) {
     if (!log_->scan_for_claim(claims_.front(), options_.scan_step_bytes)) {
       do_claim(claims_.front());
@@ -381,8 +394,7 @@ bool FileLaneLog::start_reading() {
   std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
   if (!claims_.empty() || !unread_.empty()) return false;
   for (const FileLog::ReadRequest& request : reads_) {
-    if (!request.cursor && log_->owns(request.shard, request.epoch) &&
-        log_->scan_for_plan(request.shard, options_.scan_step_bytes))
+    if (log_->owns(request.shard, request.epoch) && log_->scan_for_plan(request, options_.scan_step_bytes))
       return true;
   }
   std::vector<FileLog::ReadRequest> requests;

@@ -71,6 +71,7 @@ class FileLaneLog : public LaneLog {
 
   void claim(ClaimRequest request) override;
   void read(LogShard shard, ReadFrom from) override;
+  std::string bookmark(LogShard shard) const override;
   void give_back(const ReadChunk& chunk) override;
   Sequence append(LogShard shard, const RecordBody& body) override;
   void submit() override;

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "journal/file/identity.hpp"
-#include "journal/file/read_plan.hpp"
 #include "journal/file/writer_file.hpp"
 #include "journal/record_codec.hpp"
 #include "shoal/base/assert.hpp"
@@ -130,7 +129,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
     if (!request.decision) claim.decision = {last.decision.coordinator_epoch, last.decision.number + 1};
     if (!may_follow(claim.decision, claim.owner, last)) return stale(request, last);
     SHOAL_TRYV(claims_.seal_again(directory, last));
-    SHOAL_TRY(read, read_predecessor(shard, chain.back()));
+    SHOAL_TRY(read, read_predecessor(request, chain));
     predecessor = std::move(read);
     claim.first = Sequence(predecessor.last_synced.value + 1);
     claim.predecessor = Seal{last.epoch, *predecessor.link.end};
@@ -152,10 +151,15 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
     note_failure(sealed.error());
     return std::move(sealed).error();
   }
-  Owned owned{claim,          std::move(chain),
-              request.type,   directory,
-              std::move(own), ClaimFiles::path(directory, Epoch(epoch.value + 1)),
-              claim.start,    {}};
+  Owned owned{claim,
+              std::move(chain),
+              request.type,
+              directory,
+              std::move(own),
+              ClaimFiles::path(directory, Epoch(epoch.value + 1)),
+              claim.start,
+              predecessor.checkpoint_begin,
+              {}};
   SHOAL_TRY(fence, claims_.check_fence(*owned.file, owned.next_path));
   if (!is_committed(fence)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
@@ -170,13 +174,10 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   return ClaimOutcome(std::move(claimed));
 }
 
-VolumeIndex& FileLog::index_of(Volume volume) {
-  return indexes_.try_emplace(volume, storage_, journal_, volume).first->second;
-}
-
-void FileLog::trim_indexes() {
-  for (auto at = indexes_.begin(); at != indexes_.end();)
-    at = at->second.trim() ? std::next(at) : indexes_.erase(at);
+// Returns the index of the last owner's volume.
+VolumeIndex& FileLog::index_for(const ClaimRequest& request, const std::vector<Link>& chain) {
+  const auto cursor = decode_cursor(journal_, chain.back().claim.shard, request.bookmark);
+  return indexes_.of(chain.back().claim, cursor && cursor->is_in(chain) ? cursor : std::nullopt);
 }
 
 bool FileLog::scan_for_claim(const ClaimRequest& request, std::uint64_t bytes) {
@@ -186,12 +187,17 @@ bool FileLog::scan_for_claim(const ClaimRequest& request, std::uint64_t bytes) {
   if (!chain || chain.value().empty()) return false;
   const Claim& last = chain.value().back().claim;
   if (request.decision && !may_follow(*request.decision, options_.owner, last)) return false;
-  return index_of(last.volume).scan_ahead(bytes);
+  VolumeIndex& index = index_for(request, chain.value());
+  return index.scan_ahead(bytes) || (!index.covers(last) && indexes_.of(last).scan_ahead(bytes));
 }
 
-Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Link& link) {
-  VolumeIndex& index = index_of(link.claim.volume);
+Result<FileLog::Predecessor> FileLog::read_predecessor(const ClaimRequest& request,
+                                                       const std::vector<Link>& chain) {
+  const Link& link = chain.back();
+  const LogShard shard = link.claim.shard;
+  VolumeIndex& index = index_for(request, chain);
   SHOAL_TRYV(index.refresh());
+  if (!index.covers(link.claim) || !index.check(link.claim)) SHOAL_TRYV(indexes_.of(link.claim).refresh());
   if (Result<void> intact = index.check(link.claim); !intact) {
     index.forget();  // so that a retry notices a restored file
     return std::move(intact).error();
@@ -205,6 +211,8 @@ Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Lin
   predecessor.last_synced =
       summary->last_synced.value != 0 ? summary->last_synced : Sequence(summary->first.value - 1);
   if (summary->is_closed) predecessor.lease_ms = 0;
+  if (!summary->ended.empty() && summary->ended.back().sequence > predecessor.last_synced)
+    predecessor.checkpoint_begin = summary->ended.back().begin;
   std::string_view tail = index.tail();
   while (const std::optional<std::string_view> record = take_record(tail)) {
     const std::optional<RecordHeader> header = header_of(*record);
@@ -248,6 +256,7 @@ CommitOutcome FileLog::commit(CommitBuffer& buffer, const DataFile::BesideSync& 
     outcome.message = broken_.empty() ? written.error().message : broken_;
     return outcome;
   }
+  if (!buffer.empty()) last_commit_ = buffer.position().value;
   for (const CommitBuffer::Part& part : buffer.parts()) settle(part, buffer.position(), outcome);
   delete_unneeded_data();
   return outcome;
@@ -286,6 +295,7 @@ void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutc
   owned.chain.back().end_sequence = Sequence(part.through.value + 1);
   if (part.begins_checkpoint) owned.begun[*part.begins_checkpoint] = commit;
   if (part.ends_checkpoint) {
+    owned.checkpoint_begin = *part.ends_checkpoint;
     const auto begun = owned.begun.find(*part.ends_checkpoint);
     if (begun != owned.begun.end()) {
       deletable_[part.shard] = {part.epoch, part.through, begun->second};
@@ -443,11 +453,25 @@ Result<void> FileLog::collect(const std::set<Volume>& volumes) {
 
 // --- Reading --------------------------------------------------------------------------------------
 
-bool FileLog::scan_for_plan(LogShard shard, std::uint64_t bytes) {
-  return std::ranges::any_of(owned_.at(shard).chain, [&](const Link& link) {
-    VolumeIndex& index = index_of(link.claim.volume);
-    return !index.reaches(*link.end) && index.scan_ahead(bytes);
-  });
+std::string FileLog::bookmark(LogShard shard, Epoch epoch, Sequence next) const {
+  return encode_cursor(journal_, shard, {epoch, data_->volume(), Position(last_commit_.load()), next});
+}
+
+// Whether the request's cursor is usable, as far as this log can tell without scanning earlier epochs.
+bool FileLog::has_usable_cursor(const ReadRequest& request) const {
+  const Owned& owned = owned_.at(request.shard);
+  return request.cursor && request.cursor->next <= request.from && request.cursor->is_in(owned.chain) &&
+         !supersedes(owned.claim, {owned.checkpoint_begin, owned.needed_from}, *request.cursor);
+}
+
+bool FileLog::scan_for_plan(const ReadRequest& request, std::uint64_t bytes) {
+  const std::span<const Link> chain = owned_.at(request.shard).chain;
+  if (has_usable_cursor(request)) {
+    if (indexes_.scan_ahead(chain.first(chain.size() - 1), request.cursor, bytes)) return true;
+    const Result<bool> continues = indexes_.may_continue(chain.first(chain.size() - 1), *request.cursor);
+    if (!continues || continues.value()) return false;
+  }
+  return indexes_.scan_ahead(chain, std::nullopt, bytes);
 }
 
 // The plan excludes everything after `through`, including checkpoints.
@@ -456,41 +480,11 @@ Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   SHOAL_ASSERT(at != owned_.end() && request.through <= committed(request.shard));
   std::vector<Link> chain = at->second.chain;
   chain.back().end_sequence = Sequence(request.through.value + 1);
-  if (request.cursor && request.cursor->next <= request.from) {
-    SHOAL_TRY(continues, may_continue(*request.cursor, chain));
-    const ReadCursor cursor{request.cursor->epoch, request.cursor->position, request.from};
-    if (continues) return plan_from(request.shard, chain, cursor);
+  if (has_usable_cursor(request)) {
+    SHOAL_TRY(continues, indexes_.may_continue(std::span(chain).first(chain.size() - 1), *request.cursor));
+    if (continues) return plan_from(request.shard, chain, *request.cursor, request.from);
   }
-  return plan(request.shard, at->second.type, chain, request.from);
-}
-
-// Whether no earlier owner can have deleted records behind the cursor. This log's own volume is not scanned.
-Result<bool> FileLog::may_continue(const ReadCursor& cursor, const std::vector<Link>& chain) {
-  if (cursor.epoch < chain.front().claim.epoch) return false;
-  for (auto link = std::next(chain.rbegin()); link != chain.rend() && link->claim.epoch >= cursor.epoch;
-       ++link) {
-    VolumeIndex& index = index_of(link->claim.volume);
-    if (!index.reaches(*link->end)) SHOAL_TRYV(index.refresh());
-    const EpochSummary* summary = index.find(link->claim.shard, link->claim.epoch);
-    if (summary != nullptr && !summary->ended.empty() && summary->ended.back().begin >= cursor.next)
-      return false;
-  }
-  return true;
-}
-
-// Each volume's index is refreshed only once, because a second refresh could restart the scan and invalidate
-// what the plan has read from it. The newest link is visited first, and ends last in its volume.
-Result<std::optional<ReadPlan>> FileLog::plan(LogShard shard, const std::string& type,
-                                              const std::vector<Link>& chain, Sequence from) {
-  std::map<Volume, VolumeIndex*> refreshed;
-  return plan_read(shard, type, chain, from, [&](const Link& link) -> Result<const EpochSummary*> {
-    VolumeIndex*& index = refreshed[link.claim.volume];
-    if (index == nullptr) {
-      index = &index_of(link.claim.volume);
-      if (!index->reaches(*link.end)) SHOAL_TRYV(index->refresh());
-    }
-    return index->find(shard, link.claim.epoch);
-  });
+  return indexes_.plan(request.shard, at->second.type, chain, request.from);
 }
 
 std::unique_ptr<LogRead> FileLog::read(std::vector<ReadPlan> plans) const {

@@ -7,6 +7,7 @@
 // The class is synchronous and not thread-safe; FileLaneLog adapts it to LaneLog. After an I/O error the log
 // is broken and never writes again, even if the disk recovers.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -22,7 +23,7 @@
 #include "journal/file/data_file.hpp"
 #include "journal/file/log_read.hpp"
 #include "journal/file/storage.hpp"
-#include "journal/file/volume_index.hpp"
+#include "journal/file/volume_indexes.hpp"
 #include "journal/lane_log.hpp"
 #include "journal/log_memory.hpp"
 
@@ -69,13 +70,23 @@ class FileLog {
   DataFile& data() { return *data_; }
 
   ClaimOutcome claim(const ClaimRequest& request);
+  // Returns a bookmark before the shard's record `next`, which has not been appended yet. [any-thread]
+  std::string bookmark(LogShard shard, Epoch epoch, Sequence next) const;
 
-  // `claim` and `plan` have to scan whole volumes. The following two functions do about `bytes` of that scan
+  struct ReadRequest {
+    LogShard shard;
+    Epoch epoch;
+    Sequence from;
+    Sequence through;
+    std::optional<ReadCursor> cursor{};  // a bookmark, or how far the shard has been followed
+  };
+
+  // `claim` and `plan` have to scan volumes. The following two functions do about `bytes` of that scan
   // in advance, so that the caller can commit in between. They have no other effect. They return false if
   // little is left to scan, or on an error, which `claim` or `plan` will then report. Requires: for
   // `scan_for_plan`, this log owns the shard.
   bool scan_for_claim(const ClaimRequest& request, std::uint64_t bytes);
-  bool scan_for_plan(LogShard shard, std::uint64_t bytes);
+  bool scan_for_plan(const ReadRequest& request, std::uint64_t bytes);
 
   // Writes and syncs the buffer, and checks that no newer claim has fenced its shards. The buffer may then be
   // cleared, unless the disk is full. See DataFile::commit for `beside_sync`.
@@ -95,23 +106,11 @@ class FileLog {
   // the plans of distinct shards in one pass.
   // Requires: this log owns the shard, and `through` is committed. The shard must be held (see `hold`) from
   // the time when `through` was its last committed record until the read ends.
-  struct ReadRequest {
-    LogShard shard;
-    Epoch epoch;
-    Sequence from;
-    Sequence through;
-    std::optional<ReadCursor> cursor{};  // how far the shard has been followed
-  };
   Result<std::optional<ReadPlan>> plan(const ReadRequest& request);
-  // Plans a read of a shard that this log need not own. See `plan_read`.
-  Result<std::optional<ReadPlan>> plan(LogShard shard, const std::string& type,
-                                       const std::vector<Link>& chain, Sequence from);
   std::unique_ptr<LogRead> read(std::vector<ReadPlan> plans) const;
 
-  // The reference is valid until the next commit, `hold` or `trim_indexes`.
-  VolumeIndex& index_of(Volume volume);
-  // Frees what the indexes have about deleted data.
-  void trim_indexes();
+  // A commit or `hold` may erase an index.
+  VolumeIndexes& indexes() { return indexes_; }
 
   // Replaces the set of held shards, whose log records must be kept for pending reads. Each shard maps to the
   // lowest `through` of its reads. While the shard is held, checkpoints after that record delete nothing.
@@ -145,26 +144,33 @@ class FileLog {
     std::unique_ptr<File> file;  // the claim's open file
     std::string next_path;
     Position needed_from;
+    Sequence checkpoint_begin;           // of the last checkpoint that has ended in this epoch, or 0
     std::map<Sequence, Position> begun;  // unfinished checkpoints, with the commits in which they begin
     LogMemory::Extent extent{};          // may be null
   };
   struct Predecessor {
     Link link;
     Sequence last_synced;
-    std::string again;           // the predecessor's intact records that are not known to be synced
-    std::uint32_t lease_ms = 0;  // 0 if no earlier owner's lease is outstanding
+    std::string again;            // the predecessor's intact records that are not known to be synced
+    std::uint32_t lease_ms = 0;   // 0 if no earlier owner's lease is outstanding
+    Sequence checkpoint_begin{};  // of a checkpoint that ends in `again`, or 0
   };
   using Key = std::pair<LogShard, Epoch>;
 
   FileLog(Storage& storage, const JournalId& journal, const FileLogOptions& options)
-      : storage_(storage), journal_(journal), options_(options), claims_(storage, journal) {}
+      : storage_(storage),
+        journal_(journal),
+        options_(options),
+        claims_(storage, journal),
+        indexes_(storage, journal) {}
 
   Result<ClaimOutcome> try_claim(const ClaimRequest& request);
   Result<ClaimOutcome> seal(const ClaimRequest& request, LogShard shard, const std::string& directory,
                             Epoch epoch, std::unique_ptr<File>& file);
-  Result<Predecessor> read_predecessor(LogShard shard, const Link& link);
+  VolumeIndex& index_for(const ClaimRequest& request, const std::vector<Link>& chain);
+  Result<Predecessor> read_predecessor(const ClaimRequest& request, const std::vector<Link>& chain);
   Result<void> append_again(LogShard shard, Epoch epoch, std::string_view records);
-  Result<bool> may_continue(const ReadCursor& cursor, const std::vector<Link>& chain);
+  bool has_usable_cursor(const ReadRequest& request) const;
 
   void settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome);
   void deleted(const Result<void>& outcome);
@@ -190,7 +196,8 @@ class FileLog {
     std::unique_ptr<File> file;
   };
   std::unordered_map<LogShard, Begun> begun_;
-  std::map<Volume, VolumeIndex> indexes_;
+  VolumeIndexes indexes_;
+  std::atomic<std::uint64_t> last_commit_{0};  // the position of the last commit that was synced
   // There is one Need for each claim that references this volume and may still exist. It has the claim's
   // file, and the first position that the claim needs.
   struct Need {

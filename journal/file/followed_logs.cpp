@@ -10,11 +10,12 @@ namespace {
 
 constexpr std::uint64_t refreshes_per_cleanup = 600;
 
-ReadCursor cursor_behind(const Link& last, const std::optional<ReadCursor>& before) {
-  return {last.claim.epoch, *last.end, std::max(*last.end_sequence, before ? before->next : Sequence{})};
-}
-
 }  // namespace
+
+void FollowedLogs::Shard::move_behind(const Link& last) {
+  cursor = {last.claim.epoch, last.claim.volume, *last.end,
+            std::max(*last.end_sequence, cursor ? cursor->next : from)};
+}
 
 // One read of the shards whose newest epochs share a volume.
 class FollowedLogs::Pass final : private RecordSink {
@@ -24,10 +25,11 @@ class FollowedLogs::Pass final : private RecordSink {
     std::vector<Link> chain;
     std::uint64_t bytes_read = 0;
     std::string records{};
+    std::string bookmark{};
   };
 
   Pass(FollowedLogs& logs, std::vector<Planned> planned)
-      : at_ns(logs.refreshed_ns_), options_(logs.options_) {
+      : at_ns(logs.refreshed_ns_), options_(logs.options_), journal_(logs.log_.journal()) {
     std::vector<ReadPlan> plans;
     for (Planned& one : planned) {
       readings[one.plan.shard] = {logs.shards_.at(one.plan.shard).ticket, std::move(one.chain)};
@@ -59,6 +61,13 @@ class FollowedLogs::Pass final : private RecordSink {
     const auto at = readings.find(shard);
     if (at == readings.end()) return;
     Reading& reading = at->second;
+    if (const RecordHeader header = *header_of(bytes); header.kind == RecordKind::light_begin) {
+      flush(shard, reading);
+      const auto link =
+          std::ranges::find(reading.chain, header.epoch, [](const Link& each) { return each.claim.epoch; });
+      reading.bookmark = encode_cursor(journal_, shard,
+                                       {header.epoch, link->claim.volume, read_->commit(), header.sequence});
+    }
     reading.records += bytes;
     reading.bytes_read += bytes.size();
     if (reading.records.size() >= options_.chunk_bytes) flush(shard, reading);
@@ -69,12 +78,14 @@ class FollowedLogs::Pass final : private RecordSink {
     // The shard is assumed to have the same share of the rest of the volume.
     const double share = static_cast<double>(reading.bytes_read) / static_cast<double>(read_->bytes());
     const auto bytes_left = static_cast<double>(bytes_ - std::min(bytes_, read_->bytes()));
-    options_.deliver({{shard, owned_epochs(reading.chain, {}), std::exchange(reading.records, {}),
-                       static_cast<std::uint64_t>(share * bytes_left)},
-                      reading.ticket});
+    Followed followed{shard, owned_epochs(reading.chain, {}), std::exchange(reading.records, {}),
+                      static_cast<std::uint64_t>(share * bytes_left)};
+    followed.bookmark = std::exchange(reading.bookmark, {});
+    options_.deliver({std::move(followed), reading.ticket});
   }
 
   const Options& options_;
+  const JournalId& journal_;
   std::unique_ptr<LogRead> read_;
   std::uint64_t bytes_ = 0;  // about how much of the volumes the pass covers
 };
@@ -84,8 +95,9 @@ FollowedLogs::FollowedLogs(Storage& storage, FileLog& log, Options options)
 
 FollowedLogs::~FollowedLogs() = default;
 
-void FollowedLogs::follow(const ShardName& name, std::uint64_t ticket) {
-  shards_[{type_number(name.type), name.shard}] = {name, ticket};
+void FollowedLogs::follow(const ShardName& name, std::uint64_t ticket, const ReadFrom& from) {
+  const LogShard key{type_number(name.type), name.shard};
+  shards_[key] = {name, ticket, from.sequence, decode_cursor(log_.journal(), key, from.bookmark)};
 }
 
 void FollowedLogs::unfollow(LogShard shard) {
@@ -100,7 +112,7 @@ void FollowedLogs::refresh(std::int64_t now_ns) {
   for (const auto& [key, shard] : shards_) {
     if (!shard.is_in_pass) due_.insert(key);
   }
-  if (++refreshes_ % refreshes_per_cleanup == 0) log_.trim_indexes();
+  if (++refreshes_ % refreshes_per_cleanup == 0) log_.indexes().trim();
 }
 
 void FollowedLogs::step() {
@@ -120,16 +132,28 @@ void FollowedLogs::step() {
   if (!passes_.empty()) read();
 }
 
+// Returns the index of the shard's newest epoch. Requires: the chain is not empty.
+VolumeIndex& FollowedLogs::index_of(const Shard& shard) {
+  return log_.indexes().of(shard.chain.back().claim, shard.bookmark);
+}
+
 // Advances the indexes that the due shards need. Returns the volumes whose shards have to wait for more.
+// Extending an index empties it, so that precedes all scans.
 std::set<Volume> FollowedLogs::scan() {
   std::map<Volume, std::vector<LogShard>> volumes;
   for (const LogShard key : due_) {
-    const std::vector<Link>& chain = shards_.at(key).chain;
-    if (!chain.empty()) volumes[chain.back().claim.volume].push_back(key);
+    const Shard& shard = shards_.at(key);
+    if (shard.chain.empty()) continue;
+    volumes[shard.chain.back().claim.volume].push_back(key);
+    const Epoch oldest =
+        shard.cursor ? shard.chain.back().claim.epoch : shard.bookmark.value_or(ReadCursor{}).epoch;
+    for (const Link& link : shard.chain) {
+      if (link.claim.epoch >= oldest) log_.indexes().of(link.claim, shard.bookmark);
+    }
   }
   std::set<Volume> unscanned;
   for (const auto& [volume, shards] : volumes) {
-    const Result<bool> has_more = scan(volume, 1 + options_.step_bytes / volumes.size(), shards);
+    const Result<bool> has_more = scan(shards, 1 + options_.step_bytes / volumes.size());
     if (has_more && has_more.value()) unscanned.insert(volume);
     if (has_more) continue;
     for (const LogShard key : shards) fail(key, has_more.error().message);
@@ -139,37 +163,35 @@ std::set<Volume> FollowedLogs::scan() {
 
 // A shard's first read may also need the volumes of older epochs. Only `refresh` tells damage from the end of
 // a volume, and it is too costly for every step.
-Result<bool> FollowedLogs::scan(Volume volume, std::uint64_t bytes, const std::vector<LogShard>& shards) {
-  SHOAL_TRY(has_more, log_.index_of(volume).scan_some(bytes));
+Result<bool> FollowedLogs::scan(const std::vector<LogShard>& shards, std::uint64_t bytes) {
+  VolumeIndex& index = index_of(shards_.at(shards.front()));
+  SHOAL_TRY(has_more, index.scan_some(bytes));
   if (has_more) return true;
   bool has_first_read = false;
   for (const LogShard key : shards) {
     const Shard& shard = shards_.at(key);
     if (shard.cursor) continue;
     has_first_read = true;
-    for (const Link& link : shard.chain) {
-      VolumeIndex& index = log_.index_of(link.claim.volume);
-      if (link.end && !index.reaches(*link.end) && index.scan_ahead(bytes)) return true;
-    }
+    if (log_.indexes().scan_ahead(shard.chain, shard.bookmark, bytes)) return true;
   }
-  if (has_first_read) SHOAL_TRYV(log_.index_of(volume).refresh());
+  if (has_first_read) SHOAL_TRYV(index.refresh());
   return false;
 }
 
-// Returns false if the shard has a new owner, whose volume must be scanned first.
+// Returns false if more must be scanned first, because the shard has a new owner or an unusable bookmark.
 Result<bool> FollowedLogs::examine(LogShard key, Shard& shard,
                                    std::map<PassKey, std::vector<Planned>>& planned) {
   std::optional<Link> last;
   bool is_idle = false;
   if (!shard.chain.empty()) {
-    last = log_.index_of(shard.chain.back().claim.volume).synced_part(shard.chain.back().claim);
+    last = index_of(shard).synced_part(shard.chain.back().claim);
     is_idle =
         shard.cursor && shard.cursor->epoch == last->claim.epoch && shard.cursor->next >= *last->end_sequence;
   }
   if (is_idle) {
     SHOAL_TRY(is_same, is_newest(shard));
     if (is_same) {
-      shard.cursor = cursor_behind(*last, shard.cursor);
+      shard.move_behind(*last);
       complete(key, shard, refreshed_ns_);
       return true;
     }
@@ -185,6 +207,7 @@ Result<bool> FollowedLogs::examine(LogShard key, Shard& shard,
     return true;
   }
   if (!last || chain.back().claim != last->claim) {
+    if (!shard.cursor && shard.bookmark && !shard.bookmark->is_in(chain)) shard.bookmark.reset();
     shard.chain = std::move(chain);
     return false;
   }
@@ -196,16 +219,29 @@ Result<bool> FollowedLogs::examine(LogShard key, Shard& shard,
   const PassKey pass{shard.cursor ? PassKind::tail : PassKind::first, last->claim.volume};
   if (passes_.contains(pass)) return true;
   chain.back() = *last;
+  SHOAL_TRY(is_dropped, drop_unusable_bookmark(shard, chain));
+  if (is_dropped) return false;
   SHOAL_TRY(read_plan, plan(key, shard, chain));
   if (!std::exchange(shard.has_result, true))
     options_.deliver({{key, owned_epochs(chain, {})}, shard.ticket});
   if (!read_plan) {
-    shard.cursor = cursor_behind(*last, shard.cursor);
+    shard.move_behind(*last);
     complete(key, shard, refreshed_ns_);
     return true;
   }
   shard.is_in_pass = true;
   planned[pass].push_back({std::move(*read_plan), std::move(chain)});
+  return true;
+}
+
+Result<bool> FollowedLogs::drop_unusable_bookmark(Shard& shard, const std::vector<Link>& chain) {
+  if (shard.cursor || !shard.bookmark) return false;
+  if (shard.bookmark->next <= shard.from && shard.bookmark->is_in(chain) &&
+      index_of(shard).covers(chain.back().claim)) {
+    SHOAL_TRY(continues, log_.indexes().may_continue(chain, *shard.bookmark));
+    if (continues) return false;
+  }
+  shard.bookmark.reset();
   return true;
 }
 
@@ -220,10 +256,11 @@ Result<bool> FollowedLogs::is_newest(const Shard& shard) {
 
 Result<std::optional<ReadPlan>> FollowedLogs::plan(LogShard key, const Shard& shard,
                                                    const std::vector<Link>& chain) {
-  if (!shard.cursor) return log_.plan(key, shard.name.type, chain, Sequence{1});
+  if (!shard.cursor && shard.bookmark) return plan_from(key, chain, *shard.bookmark, shard.from);
+  if (!shard.cursor) return log_.indexes().plan(key, shard.name.type, chain, shard.from);
   if (shard.cursor->epoch < chain.front().claim.epoch)
     return error(ErrorCode::not_found, "epoch {} was deleted before it was read", shard.cursor->epoch.value);
-  return plan_from(key, chain, *shard.cursor);
+  return plan_from(key, chain, *shard.cursor, shard.cursor->next);
 }
 
 void FollowedLogs::read() {
@@ -240,7 +277,7 @@ void FollowedLogs::read() {
     }
     Shard& shard = shards_.at(key);
     shard.is_in_pass = false;
-    shard.cursor = cursor_behind(reading.chain.back(), shard.cursor);
+    shard.move_behind(reading.chain.back());
     complete(key, shard, pass->at_ns);
   }
 }

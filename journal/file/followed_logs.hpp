@@ -41,7 +41,7 @@ class FollowedLogs {
   FollowedLogs(Storage& storage, FileLog& log, Options options);
   ~FollowedLogs();
 
-  void follow(const ShardName& name, std::uint64_t ticket);
+  void follow(const ShardName& name, std::uint64_t ticket, const ReadFrom& from = {});
   void unfollow(LogShard shard);
   void refresh(std::int64_t now_ns);
   // Whether `step` has something to do.
@@ -52,10 +52,14 @@ class FollowedLogs {
   struct Shard {
     ShardName name;
     std::uint64_t ticket = 0;
-    std::vector<Link> chain{};  // as it was last read
+    Sequence from;
+    std::optional<ReadCursor> bookmark;  // reset if it turns out to be unusable
+    std::vector<Link> chain{};           // as it was last read
     std::optional<ReadCursor> cursor{};
     bool has_result = false;
     bool is_in_pass = false;
+
+    void move_behind(const Link& last);
   };
   class Pass;
   // Shards that read a volume's tail do not wait for those that read it from a checkpoint.
@@ -66,9 +70,11 @@ class FollowedLogs {
     std::vector<Link> chain;
   };
 
+  VolumeIndex& index_of(const Shard& shard);
   std::set<Volume> scan();
-  Result<bool> scan(Volume volume, std::uint64_t bytes, const std::vector<LogShard>& shards);
+  Result<bool> scan(const std::vector<LogShard>& shards, std::uint64_t bytes);
   Result<bool> examine(LogShard key, Shard& shard, std::map<PassKey, std::vector<Planned>>& planned);
+  Result<bool> drop_unusable_bookmark(Shard& shard, const std::vector<Link>& chain);
   Result<bool> is_newest(const Shard& shard);
   Result<std::optional<ReadPlan>> plan(LogShard key, const Shard& shard, const std::vector<Link>& chain);
   void read();

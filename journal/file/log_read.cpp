@@ -85,6 +85,7 @@ Result<bool> LogRead::step(RecordSink& sink) {
       end_scan();
     } else {
       bytes_ += commit.value()->records.size();
+      commit_ = commit.value()->position;
       SHOAL_TRYV(take(*commit.value(), sink));
       return true;
     }

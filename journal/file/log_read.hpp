@@ -26,14 +26,6 @@ struct ReadStretch {
   Position end;
 };
 
-// A place at which the read of a shard can continue. All of the shard's records in earlier epochs, and those
-// of `epoch` before `position`, have numbers below `next`.
-struct ReadCursor {
-  Epoch epoch;
-  Position position;
-  Sequence next;
-};
-
 struct ReadPlan {
   LogShard shard;
   std::deque<ReadStretch> stretches;  // oldest first
@@ -54,6 +46,8 @@ class LogRead {
   const Error* failure_of(LogShard shard) const;
   // The size of the commits that have been read, including the records of other shards.
   std::uint64_t bytes() const { return bytes_; }
+  // The position of the commit whose records the sink is receiving.
+  Position commit() const { return commit_; }
 
  private:
   struct Reading {
@@ -75,6 +69,7 @@ class LogRead {
   Recent<Readings> recent_;
   std::optional<LogScan> scan_;
   Position scan_end_;
+  Position commit_;
   std::uint64_t bytes_ = 0;
   std::optional<Error> damage_;  // the last one that was skipped
   std::map<LogShard, Error> failures_;

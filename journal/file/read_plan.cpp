@@ -75,15 +75,22 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
   return std::optional<ReadPlan>(std::move(plan));
 }
 
-std::optional<ReadPlan> plan_from(LogShard shard, const std::vector<Link>& chain, const ReadCursor& cursor) {
-  ReadPlan plan{shard, {}, cursor.next, *chain.back().end_sequence};
+std::optional<ReadPlan> plan_from(LogShard shard, const std::vector<Link>& chain, const ReadCursor& cursor,
+                                  Sequence from) {
+  ReadPlan plan{shard, {}, from, *chain.back().end_sequence};
   if (plan.first >= plan.next) return std::nullopt;
   for (const Link& link : chain) {
-    const Position begin = link.claim.epoch == cursor.epoch ? cursor.position : link.claim.start;
-    if (link.claim.epoch < cursor.epoch || begin >= *link.end) continue;
-    plan.stretches.push_back({link.claim.volume, link.claim.epoch, begin, *link.end});
+    if (link.claim.epoch < cursor.epoch) continue;
+    const Position begin = cursor.start_in(link.claim);
+    if (begin < *link.end) plan.stretches.push_back({link.claim.volume, link.claim.epoch, begin, *link.end});
   }
   return plan;
+}
+
+bool supersedes(const Claim& claim, const CheckpointBegun& checkpoint, const ReadCursor& cursor) {
+  if (checkpoint.sequence >= cursor.next) return true;
+  return claim.epoch == cursor.epoch ? checkpoint.commit > cursor.start_in(claim)
+                                     : checkpoint.sequence >= claim.first;
 }
 
 }  // namespace shoal::journal

@@ -10,6 +10,7 @@
 
 #include "journal/chain.hpp"
 #include "journal/file/log_read.hpp"
+#include "journal/file/read_cursor.hpp"
 #include "journal/file/volume_index.hpp"
 
 namespace shoal::journal {
@@ -37,8 +38,14 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
                                           const std::vector<Link>& chain, Sequence from,
                                           const FindSummary& find);
 
-// Plans a read from the cursor, even if a checkpoint begins later. Returns nullopt if there are no such log
-// records. Requires: the chain reaches back to the cursor's epoch, and all its links have their ends set.
-std::optional<ReadPlan> plan_from(LogShard shard, const std::vector<Link>& chain, const ReadCursor& cursor);
+// Plans a read from `from`, even if a checkpoint begins later. Returns nullopt if there are no such log
+// records. Requires: `cursor.next <= from`; the chain reaches back to the cursor's epoch, and all its links
+// have their ends set.
+std::optional<ReadPlan> plan_from(LogShard shard, const std::vector<Link>& chain, const ReadCursor& cursor,
+                                  Sequence from);
+
+// Whether a checkpoint that has ended in the claim's epoch begins behind the cursor, whose place may then be
+// deleted. Requires: the claim is not older than the cursor.
+bool supersedes(const Claim& claim, const CheckpointBegun& checkpoint, const ReadCursor& cursor);
 
 }  // namespace shoal::journal

@@ -42,7 +42,7 @@ Result<void> VolumeIndex::take_in(const ScannedCommit& commit) {
 
 Result<void> VolumeIndex::resume() {
   if (!scan_) {
-    SHOAL_TRY(scan, LogScan::begin(storage_, journal_, volume_, Position(0)));
+    SHOAL_TRY(scan, LogScan::begin(storage_, journal_, volume_, start_));
     scan_.emplace(std::move(scan));
   }
   scan_->forget_window();
@@ -95,7 +95,7 @@ Result<bool> VolumeIndex::take_some(std::uint64_t bytes) {
 
 Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
   auto has_more = take_some(bytes);
-  if (!has_more) forget();
+  if (!has_more && start_over()) return true;
   return has_more;
 }
 
@@ -138,12 +138,23 @@ void VolumeIndex::forget() {
   damage_.clear();
 }
 
-// A failed scan, for example at a segment that was just deleted, has no valid position, so the next scan
-// starts over.
+void VolumeIndex::extend_to(Position start) {
+  if (start >= start_) return;
+  start_ = start;
+  forget();
+}
+
+// A failed scan, for example at a segment that was just deleted, has no valid position. Returns true if it
+// had skipped the volume's beginning, because a wrong bookmark may then be the cause.
+bool VolumeIndex::start_over() {
+  forget();
+  return std::exchange(start_, {}).value > 0;
+}
+
 Result<void> VolumeIndex::refresh() {
   has_failed_ahead_ = false;
   auto refreshed = find_what_is_new();
-  if (!refreshed) forget();
+  if (!refreshed && start_over()) return refresh();
   return refreshed;
 }
 

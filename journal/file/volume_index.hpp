@@ -1,7 +1,7 @@
 #pragma once
 // VolumeIndex summarizes the log records in one volume, for each shard and epoch (period of ownership). A
 // volume is the sequence of segment files to which one lane writes the logs of its shards. The index is built
-// by an incremental scan, and is not thread-safe.
+// by an incremental scan, which may skip the volume's beginning. The class is not thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -40,8 +40,15 @@ struct EpochSummary {
 
 class VolumeIndex {
  public:
-  VolumeIndex(Storage& storage, const JournalId& journal, Volume volume)
-      : storage_(storage), journal_(journal), volume_(volume) {}
+  VolumeIndex(Storage& storage, const JournalId& journal, Volume volume, Position start = {})
+      : storage_(storage), journal_(journal), volume_(volume), start_(start) {}
+
+  // Makes the index include the commits from `start` on. If it began later, the next scan starts over.
+  void extend_to(Position start);
+  // Whether the index knows how the claim's epoch ends, although it may have skipped that epoch's beginning.
+  bool covers(const Claim& claim) const {
+    return start_ <= claim.start || find(claim.shard, claim.epoch) != nullptr;
+  }
 
   // Indexes what has been written since the last call. Fails like LogScan, but skips damage that intact
   // commits follow.
@@ -83,6 +90,7 @@ class VolumeIndex {
   };
   using Epochs = std::unordered_map<Key, EpochSummary, KeyHash>;
 
+  bool start_over();
   Result<void> find_what_is_new();
   Result<void> resume();
   Result<void> scan_on();
@@ -93,6 +101,7 @@ class VolumeIndex {
   Storage& storage_;
   JournalId journal_;
   Volume volume_;
+  Position start_;
   std::optional<LogScan> scan_;
   Epochs epochs_;
   Recent<Epochs> recent_;

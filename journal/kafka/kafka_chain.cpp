@@ -1,7 +1,11 @@
 #include "journal/kafka/kafka_chain.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <string>
+
+#include "journal/bookmark.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -21,7 +25,83 @@ Error at_offset(Offset offset, const std::string& what) {
   return error(ErrorCode::refused, "the message at offset {} {}", offset.value, what);
 }
 
+// In the order of ../KAFKA.md. A sequence number or an epoch of 0 stands for none.
+struct BookmarkFields {
+  std::uint64_t anchor, base, epoch, owner, coordinator_epoch, decision_number, attempt, lease_ms,
+      earlier_lease_ms, first, next, is_closed, checkpoint_begin, checkpoint_offset, begun, begun_offset,
+      false_base;
+};
+using BookmarkArray = std::array<std::uint64_t, sizeof(BookmarkFields) / sizeof(std::uint64_t)>;
+
 }  // namespace
+
+std::string KafkaChain::bookmark() const {
+  if (!owner_) return {};
+  const KafkaCheckpoint checkpoint = checkpoint_.value_or(KafkaCheckpoint{});
+  const Begun begun = begun_.empty() ? Begun{} : begun_.back();
+  const auto field = [](Offset offset) { return static_cast<std::uint64_t>(offset.value); };
+  const BookmarkFields fields{field(anchor_),
+                              field(*base_),
+                              owner_->epoch.value,
+                              owner_->owner.value,
+                              owner_->decision.coordinator_epoch,
+                              owner_->decision.number,
+                              attempts_.back(),
+                              owner_->lease_ms,
+                              owner_->earlier_lease_ms,
+                              epochs_.back().first.value,
+                              next_.value,
+                              is_closed_,
+                              checkpoint.begin.value,
+                              field(checkpoint.offset),
+                              begun.sequence.value,
+                              field(begun.offset),
+                              false_base_.value_or(Epoch{}).value};
+  return encode_bookmark(BookmarkFormat::kafka, journal_, shard_, std::bit_cast<BookmarkArray>(fields));
+}
+
+// The void messages behind the anchor are taken again, which restores `has_gap_`.
+std::optional<KafkaChain> KafkaChain::resume(const JournalId& journal, LogShard shard,
+                                             std::string_view bookmark) {
+  BookmarkArray numbers;
+  if (!decode_bookmark(bookmark, BookmarkFormat::kafka, journal, shard, numbers)) return std::nullopt;
+  const auto fields = std::bit_cast<BookmarkFields>(numbers);
+  if (fields.anchor >= INT64_MAX ||
+      std::max({fields.base, fields.checkpoint_offset, fields.begun_offset}) > fields.anchor)
+    return std::nullopt;
+  const auto offset = [](std::uint64_t field) { return Offset(static_cast<std::int64_t>(field)); };
+  KafkaHead claim;
+  claim.shard = shard;
+  claim.owner = OwnerId(fields.owner);
+  claim.decision = {fields.coordinator_epoch, fields.decision_number};
+  claim.lease_ms = static_cast<std::uint32_t>(fields.lease_ms);
+  KafkaChain chain(journal, shard);
+  chain.is_resumed_ = true;
+  chain.anchor_ = offset(fields.anchor);
+  chain.next_offset_ = offset_after(chain.anchor_);
+  chain.first_offset_ = chain.base_ = offset(fields.base);
+  chain.is_cut_ = fields.base > 0;
+  chain.owner_ = claim_of(claim, Epoch(fields.epoch), static_cast<std::uint32_t>(fields.earlier_lease_ms));
+  chain.next_ = Sequence(fields.next);
+  chain.epochs_ = {{Epoch(fields.epoch), claim.owner, Sequence(fields.first), chain.next_}};
+  chain.attempts_ = {fields.attempt};
+  chain.is_closed_ = fields.is_closed != 0;
+  if (fields.checkpoint_begin != 0)
+    chain.checkpoint_ = KafkaCheckpoint{Sequence(fields.checkpoint_begin), offset(fields.checkpoint_offset)};
+  if (fields.begun != 0) chain.begun_ = {{Sequence(fields.begun), offset(fields.begun_offset)}};
+  if (fields.false_base != 0) chain.false_base_ = Epoch(fields.false_base);
+  return chain;
+}
+
+// The claim's random attempt distinguishes this history from those of a restored or recreated topic.
+bool KafkaChain::is_anchor(Offset offset, const KafkaHead& head) const {
+  if (offset != anchor_ || head.journal != journal_ || head.shard != shard_ ||
+      head.attempt != attempts_.back())
+    return false;
+  if (epoch_at(offset) == owner_->epoch) return head.kind == KafkaMessageKind::claim;
+  return head.kind == KafkaMessageKind::records && head.epoch == owner_->epoch &&
+         head.first.value + head.count == next_.value;
+}
 
 Error misplaced_records(Offset offset, Epoch epoch) {
   return error(ErrorCode::refused,
@@ -57,11 +137,11 @@ Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const 
 }
 
 // An owner writes records only after it has confirmed that its claim is valid. That claim may have been
-// deleted since.
+// deleted since, or precede the bookmark.
 bool KafkaChain::has_claim_of(const KafkaHead& records) const {
   const auto found = std::ranges::lower_bound(epochs_, records.epoch, {}, &OwnedEpoch::epoch);
   if (found == epochs_.end()) return false;
-  if (found->epoch != records.epoch) return is_cut_ && found == epochs_.begin();
+  if (found->epoch != records.epoch) return (is_cut_ || is_resumed_) && found == epochs_.begin();
   return attempts_[static_cast<std::size_t>(found - epochs_.begin())] == records.attempt;
 }
 
@@ -106,6 +186,7 @@ KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {
   owner_ = claim_of(head, epoch_at(offset), lease_ms());
   epochs_.push_back({owner_->epoch, owner_->owner, next_, next_});
   attempts_.push_back(head.attempt);
+  anchor_ = offset;
   has_gap_ = false;
   is_closed_ = false;
   begun_.clear();
@@ -121,6 +202,7 @@ KafkaTaken KafkaChain::take_records(Offset offset, const KafkaHead& head, const 
   }
   next_ = Sequence(head.first.value + head.count);
   epochs_.back().end = next_;
+  anchor_ = offset;
   is_closed_ = marks.closes;
   note_marks(offset, head, marks);
   return KafkaTaken::records_hold;
@@ -134,6 +216,7 @@ void KafkaChain::note_marks(Offset offset, const KafkaHead& head, const KafkaMar
       if (begun.sequence == begin) checkpoint_ = KafkaCheckpoint{begin, begun.offset};
     }
     begun_.clear();
+    if (checkpoint_ && checkpoint_->begin == begin && false_base_ != head.epoch) false_base_.reset();
   }
   if (!marks.begins_checkpoint || marks.begins_checkpoint == marks.ends_checkpoint) return;
   // A new checkpoint supersedes an unfinished earlier one.

@@ -18,9 +18,13 @@
 // An epoch is the offset of its claim + 1, so messages are meaningless if they are copied to other offsets.
 // Log records whose claim is not at the implied offset are an error rather than void, so that a copied log is
 // not mistaken for an empty log.
+//
+// A bookmark stores the chain as of its last valid message, the anchor. Of the epochs, it has only the last.
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "journal/chain.hpp"
@@ -44,6 +48,18 @@ class KafkaChain {
  public:
   KafkaChain(const JournalId& journal, LogShard shard) : journal_(journal), shard_(shard) {}
 
+  // Returns nullopt unless the bookmark is of this journal and shard. The result must not be used before the
+  // partition's message at `anchor` has passed `is_anchor`.
+  static std::optional<KafkaChain> resume(const JournalId& journal, LogShard shard,
+                                          std::string_view bookmark);
+  // Empty if the chain has no valid message. Requires: the verdicts are final.
+  std::string bookmark() const;
+  // The offset of the last valid message. Requires: there is one.
+  Offset anchor() const { return anchor_; }
+  bool is_anchor(Offset offset, const KafkaHead& head) const;
+  // Whether the chain comes from a bookmark, and so has not seen the partition's beginning.
+  bool is_resumed() const { return is_resumed_; }
+
   // Processes the message at `offset`. If offsets were skipped, they count as deleted, and this message
   // counts as the first remaining message. Fails with `refused` if the message belongs to another journal,
   // or does not fit its offset.
@@ -51,7 +67,8 @@ class KafkaChain {
 
   // The newest valid claim; absent if the shard was never owned.
   const std::optional<Claim>& owner() const { return owner_; }
-  // The valid epochs that have not been deleted entirely, oldest first.
+  // The valid epochs that have not been deleted entirely, oldest first. A resumed chain lacks those before
+  // its bookmark.
   const std::vector<OwnedEpoch>& epochs() const { return epochs_; }
   // The sequence number that the next valid log record must have.
   Sequence next() const { return next_; }
@@ -69,11 +86,16 @@ class KafkaChain {
   std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
   const std::optional<KafkaCheckpoint>& checkpoint() const { return checkpoint_; }
   // The last epoch in which a message that begins a checkpoint was repeated behind a later one. A reader
-  // could take the copy for the base, and only a later epoch's records would disprove it.
+  // could take the copy for the base, and only a later epoch's records would disprove it. A later epoch's
+  // checkpoint resets this.
   std::optional<Epoch> false_base() const { return false_base_; }
   // Whether the shard can be recovered. That is impossible if the log's beginning was deleted and the
   // checkpoint at its new beginning has no end.
   bool is_whole() const { return !is_cut_ || checkpoint_.has_value(); }
+  // The same for a resumed chain, whose partition now begins at `start`.
+  bool is_whole_from(Offset start) const {
+    return is_whole() && start <= checkpoint_.value_or(KafkaCheckpoint{}).offset;
+  }
 
  private:
   struct Begun {
@@ -94,6 +116,7 @@ class KafkaChain {
   std::optional<Offset> first_offset_;
   std::optional<Offset> next_offset_;
   std::optional<Offset> base_;
+  Offset anchor_;
   Epoch skipped_epoch_;  // the newest one before the base
   std::optional<Claim> owner_;
   std::vector<OwnedEpoch> epochs_;
@@ -102,6 +125,7 @@ class KafkaChain {
   bool has_gap_ = false;    // a gap in the sequence numbers has ended the epoch
   bool is_closed_ = false;  // the last log record is `closed`
   bool is_cut_ = false;
+  bool is_resumed_ = false;
   std::vector<Begun> begun_;  // the epoch's unfinished checkpoints
   std::optional<KafkaCheckpoint> checkpoint_;
   std::optional<Epoch> false_base_;

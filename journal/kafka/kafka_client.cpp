@@ -83,6 +83,7 @@ struct KafkaClient::State {
   void request_deletions();
   bool serve_answers();
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
+  Offset start_of(const Place& place) const;
   bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
   void hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events);
   void warn(const std::string& text) const { options.log(KafkaLogLevel::warning, text); }
@@ -354,16 +355,23 @@ void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& mes
                                  missing_acl(message.err, "Read"));
 }
 
+Offset KafkaClient::State::start_of(const Place& place) const {
+  std::int64_t start = RD_KAFKA_OFFSET_INVALID;
+  std::int64_t end = RD_KAFKA_OFFSET_INVALID;
+  rd_kafka_get_watermark_offsets(consumer.get(), place.topic.c_str(), place.partition, &start, &end);
+  return Offset(start);
+}
+
+Offset KafkaClient::start_of(KafkaPlace place) const { return state_->start_of(state_->places[place.value]); }
+
 // Whether the fetch's next offset has no record although it has not been deleted, because it holds another
 // producer's transaction marker. The response that delivered the message has also updated the log's start
 // offset.
 bool KafkaClient::State::is_in_gap(const Place& place, const rd_kafka_message_t& message) const {
   const std::optional<Offset> next = place.fetch->next;
   if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR || !next || message.offset <= next->value) return false;
-  std::int64_t start = RD_KAFKA_OFFSET_INVALID;
-  std::int64_t end = RD_KAFKA_OFFSET_INVALID;
-  rd_kafka_get_watermark_offsets(consumer.get(), place.topic.c_str(), place.partition, &start, &end);
-  return start >= 0 && start <= next->value;
+  const Offset start = start_of(place);
+  return start.value >= 0 && start <= *next;
 }
 
 // The listener may stop the fetch, pause it, or start another one.

@@ -33,6 +33,7 @@ class KafkaClient final : public KafkaTopics {
   void stop(KafkaPlace place) override;
   void hold(KafkaPlace place) override;
   void resume(KafkaPlace place) override;
+  Offset start_of(KafkaPlace place) const override;
   void delete_before(KafkaPlace place, Offset offset) override;
   bool poll(KafkaEvents& events) override;
 

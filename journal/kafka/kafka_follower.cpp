@@ -19,10 +19,10 @@ KafkaFollower::~KafkaFollower() {
   while (!fetching_.empty()) stop_fetch(*fetching_.begin()->second);
 }
 
-void KafkaFollower::follow(const std::string& type, ShardId shard, ReadFrom) {
+void KafkaFollower::follow(const std::string& type, ShardId shard, ReadFrom from) {
   const LogShard key{type_number(type), shard};
   handed_over_.erase(key);
-  SHOAL_ASSERT(logs_.try_emplace(key, Log{type, key}).second);
+  SHOAL_ASSERT(logs_.try_emplace(key, Log{type, key, std::move(from)}).second);
 }
 
 void KafkaFollower::unfollow(LogShard shard) {
@@ -89,6 +89,7 @@ void KafkaFollower::refresh(Log& log, std::int64_t now_ns, std::optional<Offset>
   if (!log.chain) {
     log.journal = *journal;
     log.chain.emplace(*journal, log.shard);
+    log.resumed = KafkaChain::resume(*journal, log.shard, log.from.bookmark);
     log.place = shared_.topics.open(log.type, log.shard.shard);
     log.watch = shared_.options.watch({log.type, log.shard.shard});
   }
@@ -120,7 +121,8 @@ void KafkaFollower::start_fetches() {
     log.is_fetching = true;
     log.refreshes = 0;
     fetching_[log.place] = &log;
-    shared_.topics.fetch(log.place, log.is_scanned ? log.next : log.chain->next_offset());
+    const auto scanned = log.awaits_anchor() ? log.resumed->anchor() : log.chain->next_offset();
+    shared_.topics.fetch(log.place, log.is_scanned ? log.next : scanned);
   }
 }
 
@@ -139,7 +141,8 @@ KafkaFollower::Log* KafkaFollower::log_at(KafkaPlace place) {
 void KafkaFollower::fetched(KafkaPlace place, Offset offset, std::string_view bytes) {
   Log* log = log_at(place);
   if (log == nullptr) return;
-  if (const auto taken = take_message(*log, offset, bytes); !taken) return fail(*log, taken.error().message);
+  if (const auto taken = take_message(*log, offset, bytes); !taken)
+    return log->resumed ? scan_without_bookmark(*log) : fail(*log, taken.error().message);
   if (log->is_scanned && is_full()) {
     log->is_held = true;
     shared_.topics.hold(place);
@@ -153,6 +156,15 @@ Result<void> KafkaFollower::take_message(Log& log, Offset offset, std::string_vi
   const auto message = decode_kafka_message(bytes);
   if (!message)
     return error(ErrorCode::refused, "offset {} of its topic: {}", offset.value, message.error().message);
+  if (log.awaits_anchor()) {
+    if (!log.resumed->is_anchor(offset, message.value().head))
+      return error(ErrorCode::not_found, "offset {} is not the bookmark's anchor", offset.value);
+    log.chain = log.resumed;
+    log.next = offset_after(offset);
+    log.end = std::max(log.end, log.next);
+    return success();
+  }
+  std::string bookmark = log.is_scanned && message.value().has_light_begin ? log.chain->bookmark() : "";
   const Offset base = log.chain->base().value_or(offset);
   SHOAL_TRY(taken, log.chain->take(offset, message.value().head, message.value().marks));
   if (log.is_scanned && log.chain->base() != base)
@@ -163,17 +175,19 @@ Result<void> KafkaFollower::take_message(Log& log, Offset offset, std::string_vi
   log.message_bytes = (15 * log.message_bytes + bytes.size()) / 16;
   if (!log.is_scanned) log.unread_bytes += bytes.size();
   if (log.is_scanned) log.unread_bytes -= std::min<std::uint64_t>(log.unread_bytes, bytes.size());
-  if (log.is_scanned && taken == KafkaTaken::records_hold) add_records(log, message.value().records);
+  if (log.is_scanned && taken == KafkaTaken::records_hold)
+    add_records(log, message.value().records, std::move(bookmark));
   return success();
 }
 
-void KafkaFollower::add_records(Log& log, std::string_view records) {
-  while (!records.empty() && header_of(records)->sequence < log.first) take_record(records);
-  const bool extends = !results_.empty() && results_.back().chain &&
+void KafkaFollower::add_records(Log& log, std::string_view records, std::string bookmark) {
+  while (!records.empty() && header_of(records)->sequence < log.from.sequence) take_record(records);
+  const bool extends = bookmark.empty() && !results_.empty() && results_.back().chain &&
                        results_.back().followed.shard == log.shard &&
                        results_.back().followed.records.size() <
                            std::min(shared_.options.chunk_bytes, followed_chunk_bytes_max);
-  if (!extends) add_result(log);
+  result_bytes_ += bookmark.size();
+  if (!extends) add_result(log).bookmark = std::move(bookmark);
   results_.back().followed.records += records;
   results_.back().chain = log.chain;
   result_bytes_ += records.size();
@@ -190,6 +204,7 @@ Followed& KafkaFollower::add_result(const Log& log) {
 void KafkaFollower::fetched_all(KafkaPlace place) {
   Log* log = log_at(place);
   if (log == nullptr) return;
+  if (log->awaits_anchor()) return scan_without_bookmark(*log);
   log->is_at_end = true;
   log->refreshes = 0;
   // A new partition leader may briefly report an earlier end.
@@ -205,7 +220,9 @@ void KafkaFollower::reach_end(Log& log) {
 }
 
 void KafkaFollower::end_scan(Log& log) {
-  if (!log.chain->is_whole()) {
+  const bool is_resumed = log.chain->is_resumed();
+  if (is_resumed ? !log.chain->is_whole_from(shared_.topics.start_of(log.place)) : !log.chain->is_whole()) {
+    if (log.is_at_end && is_resumed) return scan_without_bookmark(log);
     if (log.is_at_end) return fail(log, "its beginning was deleted, and no complete checkpoint follows");
     log.probe->end.reset();  // it is older than the deletion that the scan has met
     return want_fetch(log);
@@ -213,9 +230,23 @@ void KafkaFollower::end_scan(Log& log) {
   const KafkaChain scanned = std::exchange(*log.chain, KafkaChain(log.journal, log.shard));
   const KafkaCheckpoint start = scanned.checkpoint().value_or(KafkaCheckpoint{});
   log.is_scanned = true;
-  log.first = start.begin;
+  log.from.sequence = std::max(log.from.sequence, start.begin);
   log.next = start.offset;
+  if (is_resumed && log.resumed->next() <= log.from.sequence && log.resumed->anchor() >= start.offset) {
+    log.chain = log.resumed;
+    log.next = *log.chain->next_offset();
+  }
+  log.resumed.reset();
   add_result(log).epochs = scanned.epochs();
+  stop_fetch(log);
+  want_fetch(log);
+}
+
+void KafkaFollower::scan_without_bookmark(Log& log) {
+  log.resumed.reset();
+  log.chain.emplace(log.journal, log.shard);
+  log.next = {};
+  log.unread_bytes = 0;
   stop_fetch(log);
   want_fetch(log);
 }

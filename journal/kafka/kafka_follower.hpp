@@ -1,7 +1,8 @@
 #pragma once
 // KafkaFollower implements LogFollower for KafkaLog, which owns and drives it. A message that KafkaChain
 // finds valid is final, so following a log is an ordinary read that never ends. It is preceded by a scan to
-// the end of the partition, which finds the epochs and the last checkpoint. [lane]
+// the end of the partition, which finds the epochs and the last checkpoint. Both may start at a bookmark.
+// [lane]
 //
 // Followers have their own fetches, half as many as the log's owners, so they delay neither claims nor
 // commits. If there are too few, the partitions take turns. An idle partition is not fetched at all, as long
@@ -55,15 +56,16 @@ class KafkaFollower final : public LogFollower {
   struct Log {
     std::string type;
     LogShard shard;
+    ReadFrom from;  // earlier records are skipped
     KafkaPlace place{};
     JournalId journal{};
     KafkaWatch watch{};
-    std::optional<KafkaChain> chain{};  // absent until the topic is ready
-    std::optional<KafkaChain> taken{};  // as of the last result that was taken
+    std::optional<KafkaChain> chain{};    // absent until the topic is ready
+    std::optional<KafkaChain> taken{};    // as of the last result that was taken
+    std::optional<KafkaChain> resumed{};  // as of the bookmark, until the scan ends
     bool is_scanned = false;
-    Offset next{};     // of the scan, and then of the read
-    Offset end{};      // the highest end offset that has been seen
-    Sequence first{};  // earlier records are skipped
+    Offset next{};  // of the scan, and then of the read
+    Offset end{};   // the highest end offset that has been seen
     std::optional<Probe> probe{};
     std::uint64_t message_bytes = 0;  // a moving average
     std::uint64_t unread_bytes = 0;   // what the scan has found, and the read has not reached yet
@@ -72,6 +74,8 @@ class KafkaFollower final : public LogFollower {
     bool is_held = false;
     bool is_at_end = false;       // the fetch has found nothing after the last message
     std::uint32_t refreshes = 0;  // since the fetch started, or since it reached the end
+
+    bool awaits_anchor() const { return resumed && !chain->next_offset(); }
   };
   struct Queued {
     Followed followed;
@@ -82,7 +86,8 @@ class KafkaFollower final : public LogFollower {
   Log* log_at(KafkaPlace place);
   void refresh(Log& log, std::int64_t now_ns, std::optional<Offset> end);
   Result<void> take_message(Log& log, Offset offset, std::string_view bytes);
-  void add_records(Log& log, std::string_view records);
+  void add_records(Log& log, std::string_view records, std::string bookmark);
+  void scan_without_bookmark(Log& log);
   void reach_end(Log& log);
   void end_scan(Log& log);
   Followed& add_result(const Log& log);

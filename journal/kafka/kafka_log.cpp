@@ -75,7 +75,7 @@ KafkaShard& KafkaLog::shard_of(LogShard shard) {
 
 void KafkaLog::read(LogShard shard, ReadFrom from) {
   const std::size_t before = shared_.outcomes.size();
-  shard_of(shard).read(from.sequence);
+  shard_of(shard).read(from);
   wake_for(before);
 }
 

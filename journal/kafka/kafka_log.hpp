@@ -32,6 +32,7 @@ class KafkaLog final : public LaneLog, private ShardCommits, private KafkaEvents
 
   void claim(ClaimRequest request) override;
   void read(LogShard shard, ReadFrom from) override;
+  std::string bookmark(LogShard shard) const override { return shards_.at(shard).shard->bookmark(); }
   void give_back(const ReadChunk& chunk) override;
   void prioritize(LogShard shard) override { shared_.prioritized.insert(shard); }
   Sequence append(LogShard shard, const RecordBody& body) override;

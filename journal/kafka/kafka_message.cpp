@@ -70,6 +70,7 @@ Result<void> scan_records(KafkaMessage& message) {
       message.marks.ends_checkpoint = begin;
     }
     if (header->kind == RecordKind::closed) message.marks.closes = true;
+    if (header->kind == RecordKind::light_begin) message.has_light_begin = true;
     expected = Sequence(expected.value + 1);
     ++count;
   }

@@ -62,6 +62,7 @@ struct KafkaMessage {
   // The name of the writing host and its input topics (see journal/writer.hpp). This is set in identities,
   // claims and messages that begin a checkpoint, so it outlasts each deletion.
   std::string_view writer;
+  bool has_light_begin = false;
 };
 
 // Writes the header into the first kafka_head_bytes of `message`, appends `writer`, and computes the

@@ -41,6 +41,8 @@ std::string KafkaShard::named(const std::string& what) const {
 // Called once the partition has been read to its end, so that the current owner and the claim's contents are
 // known.
 void KafkaShard::send_claim() {
+  if (chain_.is_resumed() && !chain_.is_whole_from(shared_.topics.start_of(place_)))
+    return fetch_without_bookmark();
   if (const Result<void> based = chain_.check_base(); !based)
     return refuse(ClaimRefusal::damaged, based.error().message);
   const auto& owner = chain_.owner();
@@ -88,6 +90,7 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
   if (phase_ == Phase::claiming && offset > chain_.next_offset().value_or(Offset(0)))
     return refuse(ClaimRefusal::storage, "its log was truncated during the claim");
   const auto taken = chain_.take(offset, message.head, message.marks);
+  if (!taken && phase_ == Phase::scanning && chain_.is_resumed()) return fetch_without_bookmark();
   if (!taken) return refuse(ClaimRefusal::damaged, taken.error().message);
   note_owner(message, taken.value());
   if (phase_ != Phase::claiming || message.head.kind != KafkaMessageKind::claim ||
@@ -139,10 +142,11 @@ void KafkaShard::own() {
   next_ = chain_.next();
   submitted_ = committed_ = Sequence(next_.value - 1);
   in_flight_.clear();  // the claim, if it was fetched before its acknowledgement
+  const Offset start = chain_.is_resumed() ? shared_.topics.start_of(place_) : *chain_.first_offset();
   end_fetch();
   shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
                                         chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
-  if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset() && !chain_.false_base())
+  if (chain_.checkpoint() && chain_.checkpoint()->offset > start && !chain_.false_base())
     deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   delete_what_may_go();
   const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
@@ -379,9 +383,9 @@ void KafkaShard::fail(LogFailure reason, const std::string& what) {
 
 // --- Reading --------------------------------------------------------------------------------------
 
-void KafkaShard::read(Sequence from) {
+void KafkaShard::read(const ReadFrom& from) {
   if (phase_ != Phase::owned) return;
-  reads_.push_back({from, submitted_, false, Offset(0)});
+  reads_.push_back({from.sequence, submitted_, false, Offset(0), from.bookmark});
   make_reads_ready();
   fetch_on();
 }
@@ -402,9 +406,14 @@ void KafkaShard::begin_read() {
   const ReadCommand& command = reads_.front();
   reading_.emplace(Reading{KafkaChain(journal_, shard_), command.start, "", 0, 0});
   const std::optional<KafkaChain> followed = std::exchange(followed_, std::nullopt);
-  if (!followed || followed->next() > command.first || *followed->next_offset() < command.start) return;
-  reading_->chain = *followed;
-  reading_->expected = *followed->next_offset();
+  if (followed && followed->next() <= command.first && *followed->next_offset() >= command.start) {
+    reading_->chain = *followed;
+    reading_->expected = *followed->next_offset();
+    return;
+  }
+  std::optional<KafkaChain> resumed = KafkaChain::resume(journal_, shard_, command.bookmark);
+  if (resumed && resumed->next() <= command.first && resumed->anchor() >= command.start)
+    unverified_ = std::move(resumed);
 }
 
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
@@ -499,9 +508,24 @@ void KafkaShard::start_fetch() {
   if (fetching_ == Fetching::nothing) return;
   ++shared_.fetches;
   if (fetching_ == Fetching::read) begin_read();
+  if (!chain_.next_offset())
+    unverified_ = KafkaChain::resume(journal_, shard_, std::exchange(request_.bookmark, {}));
   const auto from =
       fetching_ == Fetching::read ? std::optional<Offset>(reading_->expected) : chain_.next_offset();
-  shared_.topics.fetch(place_, from);
+  shared_.topics.fetch(place_, unverified_ ? unverified_->anchor() : from);
+}
+
+void KafkaShard::take_anchor(Offset offset, const KafkaHead& head) {
+  if (!unverified_->is_anchor(offset, head)) return fetch_without_bookmark();
+  (reading_ ? reading_->chain : chain_) = *std::exchange(unverified_, std::nullopt);
+  if (reading_) reading_->expected = offset_after(offset);
+}
+
+void KafkaShard::fetch_without_bookmark() {
+  unverified_.reset();
+  if (!reading_) chain_ = KafkaChain(journal_, shard_);
+  shared_.topics.stop(place_);
+  shared_.topics.fetch(place_, reading_ ? std::optional(reading_->expected) : std::nullopt);
 }
 
 void KafkaShard::end_fetch() {
@@ -509,6 +533,7 @@ void KafkaShard::end_fetch() {
   shared_.topics.stop(place_);
   fetching_ = Fetching::nothing;
   is_held_ = false;
+  unverified_.reset();
   --shared_.fetches;
 }
 
@@ -518,6 +543,7 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
   if (!message) {
     return fetch_failed(fmt::format("offset {} of its topic: {}", offset.value, message.error().message));
   }
+  if (unverified_) return take_anchor(offset, message.value().head);
   if (message.value().head.kind == KafkaMessageKind::foreign) report_foreign(offset);
   if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
   if (fetching_ == Fetching::read_back) return take_for_read_back(offset, message.value());
@@ -531,6 +557,7 @@ void KafkaShard::report_foreign(Offset offset) const {
 }
 
 void KafkaShard::fetched_all() {
+  if (unverified_) return fetch_without_bookmark();
   switch (fetching_) {
     case Fetching::nothing:
       return;

@@ -119,7 +119,8 @@ class KafkaShard {
   // Like LaneLog::append. Log records are discarded once the epoch has ended.
   Sequence append(const RecordBody& body);
   void submit();
-  void read(Sequence from);
+  void read(const ReadFrom& from);
+  std::string bookmark() const { return chain_.bookmark(); }
   bool has_appended() const { return next_.value != submitted_.value + 1; }
 
   // Tells the shard the end offset that was observed for its partition. This lets an idle owner notice
@@ -155,6 +156,7 @@ class KafkaShard {
     Sequence through;
     bool is_ready = false;  // all requested log records are committed
     Offset start;
+    std::string bookmark;
   };
   struct Reading {
     KafkaChain chain;
@@ -199,6 +201,8 @@ class KafkaShard {
   // Fetching
   Fetching wanted() const;
   void fetch_on();
+  void take_anchor(Offset offset, const KafkaHead& head);
+  void fetch_without_bookmark();
   void report_foreign(Offset offset) const;
   void end_fetch();
   void end();
@@ -242,7 +246,8 @@ class KafkaShard {
   bool skips_deletion_ = false;  // the next checkpoint deletes nothing
 
   Fetching fetching_ = Fetching::nothing;
-  bool is_queued_ = false;  // this shard is in KafkaShared::to_fetch
+  std::optional<KafkaChain> unverified_;  // a bookmark's chain, until the fetch has delivered its anchor
+  bool is_queued_ = false;                // this shard is in KafkaShared::to_fetch
 };
 
 }  // namespace shoal::journal

@@ -83,6 +83,9 @@ class KafkaTopics {
   // Pauses the fetch until `resume`.
   virtual void hold(KafkaPlace place) = 0;
   virtual void resume(KafkaPlace place) = 0;
+  // Returns the partition's first offset as of the last response to a fetch, or a negative one if it is
+  // unknown.
+  virtual Offset start_of(KafkaPlace place) const = 0;
   // Asynchronously deletes the messages before the offset. A failure is logged, and the next call then
   // deletes those messages too.
   virtual void delete_before(KafkaPlace place, Offset offset) = 0;

@@ -27,6 +27,7 @@ class SpoiledTopics final : public KafkaTopics, private KafkaEvents {
   void stop(KafkaPlace place) override { client_->stop(place); }
   void hold(KafkaPlace place) override { client_->hold(place); }
   void resume(KafkaPlace place) override { client_->resume(place); }
+  Offset start_of(KafkaPlace place) const override { return client_->start_of(place); }
   void delete_before(KafkaPlace place, Offset offset) override { client_->delete_before(place, offset); }
   bool poll(KafkaEvents& events) override;
 

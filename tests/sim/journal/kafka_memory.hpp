@@ -82,6 +82,7 @@ class MemoryClient final : public journal::KafkaTopics {
   void stop(journal::KafkaPlace place) override { fetches_.erase(place.value); }
   void hold(journal::KafkaPlace place) override { fetches_.at(place.value).is_held = true; }
   void resume(journal::KafkaPlace place) override { fetches_.at(place.value).is_held = false; }
+  Offset start_of(journal::KafkaPlace place) const override { return Offset(kafka_.low(place.value)); }
   void delete_before(journal::KafkaPlace place, Offset offset) override {
     kafka_.delete_before(place.value, offset.value);
   }

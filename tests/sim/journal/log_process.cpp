@@ -171,7 +171,7 @@ void LogWorld::Process::read_ahead(std::uint32_t number) {
   }
   if (ahead_.try_emplace(number).second) followed_->follow({type_name, ShardId(number)}, 0);
   followed_->refresh(0);
-  if (world_.chance_.once_in(8)) owner_->log().trim_indexes();
+  if (world_.chance_.once_in(8)) owner_->log().indexes().trim();
   // A claim may come in the middle of a read.
   while (followed_->has_work() && !world_.chance_.once_in(8)) followed_->step();
 }
