@@ -132,7 +132,7 @@ Result<Begun> open_database(const StoreOptions& options) {
 }
 
 bool has_capacity(const StoreOptions& options) {
-  std::uintmax_t bytes = options.cache_bytes / 8;
+  std::uintmax_t bytes = memtable_bytes(options.cache_bytes);
   std::error_code failed;
   for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
        entry.increment(failed)) {

@@ -23,6 +23,7 @@ constexpr int open_files_max = 256;
 constexpr int background_jobs = 2;
 constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 constexpr double memtable_filter_share = 0.03;
+constexpr std::size_t memtable_bytes_max = 64 * 1024 * 1024;
 constexpr int cache_shard_bits = 4;
 // A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
 constexpr int level_0_files_max = 8;
@@ -50,6 +51,9 @@ class RowPrefix final : public rocksdb::SliceTransform {
 
 }  // namespace
 
+// A restart replays what the memtables held, so they do not grow with a large cache.
+std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 8, memtable_bytes_max); }
+
 rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits);
   rocksdb::BlockBasedTableOptions table;
@@ -67,7 +71,7 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   database.target_file_size_multiplier = 2;  // so that the open files cover a large store
   database.level_compaction_dynamic_level_bytes = true;
   database.level0_file_num_compaction_trigger = level_0_files_max;
-  database.max_bytes_for_level_base = cache_bytes;
+  database.max_bytes_for_level_base = level_0_files_max * memtable_bytes(cache_bytes);
   database.max_bytes_for_level_multiplier = level_size_ratio;
   database.env = env;
   database.create_if_missing = true;
@@ -79,9 +83,9 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   // A filter spares most reads the search of the memtables.
   database.memtable_whole_key_filtering = true;
   database.memtable_prefix_bloom_size_ratio = memtable_filter_share;
-  database.write_buffer_size = cache_bytes / 8;
+  database.write_buffer_size = memtable_bytes(cache_bytes);
   database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 4, cache);
-  database.max_total_wal_size = cache_bytes;
+  database.max_total_wal_size = 8 * database.write_buffer_size;
   database.max_open_files = open_files_max;
   database.max_background_jobs = background_jobs;
   database.info_log = std::make_shared<NoLog>();
