@@ -370,7 +370,7 @@ constexpr std::array all_keys = {
         "The memory limit, which sizes all buffers; 0 uses the cgroup's limit, or the machine's memory."),
     tuning(node_integer<&Node::row_memory_percent>("row_memory_percent", "25", 1, 90, "percent",
                                                    "The share of the memory limit for rows and reminders. "
-                                                   "When it is full, input that adds more waits.")),
+                                                   "Those that do not fit are evicted to the state store.")),
     tuning(node_integer<&Node::memory_shed_percent>(
         "memory_shed_percent", "80", 0, 100, "percent",
         "The memory usage at which the host limits the number of active entities; 0: never.")),
@@ -672,7 +672,7 @@ constexpr std::array all_keys = {
                    "How long a shard that has moved is excluded from rebalancing.")),
     tuning(integer(
         "sharding", to_sharding<&Sharding::warm_up_ms>, "warm_up_timeout", "\"1m\"", 0, day_ms, "ms",
-        "How long a planned move of a durable shard waits for the new home to read ahead; 0: not at all.")),
+        "How long a planned move waits for a new home that is not catching up with the log; 0: no warm-up.")),
     Key{.section = "application",
         .name = "version",
         .kind = Kind::integer,

@@ -7,7 +7,7 @@ namespace shoal::sharding {
 
 namespace {
 
-// When `warm_up_ms` has passed, the move begins only if the reader has reported progress this recently.
+// A reader that does not gain on the log gets the shard only if it has reported progress this recently.
 constexpr std::int64_t recent_progress_ms = 1'000;
 
 }  // namespace
@@ -71,7 +71,7 @@ WarmUps::Outcome WarmUps::outcome_of(ShardKey key) {
 
 // Only a report from after the start of the warm-up shows that the member is still working.
 WarmUps::Outcome WarmUps::own_outcome_of(ShardKey key, const WarmUp& warm_up) {
-  Entry& entry = entries_.try_emplace(key, Entry{warm_up.decision, now_ms_}).first->second;
+  Entry& entry = entries_.try_emplace(key, Entry{warm_up.decision, now_ms_, now_ms_}).first->second;
   const Report& report = *known_.report_of(warm_up.member);
   const LocalReader* reader = report.version >= warm_up.decision ? report.find_reader(key) : nullptr;
   const ReaderState state = reader == nullptr ? ReaderState::starting : reader->state;
@@ -82,11 +82,17 @@ WarmUps::Outcome WarmUps::own_outcome_of(ShardKey key, const WarmUp& warm_up) {
   }
   const bool is_reading = reader != nullptr && state == ReaderState::catching_up;
   if (is_reading) {
+    if (!entry.lag_bytes) entry.earlier_lag_bytes = reader->lag_bytes;
     const std::uint64_t before =
         std::exchange(entry.lag_bytes, reader->lag_bytes).value_or(reader->lag_bytes);
     if (before != reader->lag_bytes) entry.progressed_ms = now_ms_;
+    if (now_ms_ >= entry.period_began_ms + known_.config.warm_up_ms &&
+        reader->lag_bytes < entry.earlier_lag_bytes) {
+      entry.period_began_ms = now_ms_;
+      entry.earlier_lag_bytes = reader->lag_bytes;
+    }
   }
-  const std::int64_t due_ms = entry.started_ms + known_.config.warm_up_ms;
+  const std::int64_t due_ms = entry.period_began_ms + known_.config.warm_up_ms;
   const std::int64_t active_ms = entry.progressed_ms.value_or(entry.started_ms);
   if (now_ms_ >= due_ms && is_reading && entry.progressed_ms && now_ms_ - active_ms < recent_progress_ms)
     return Outcome::ready;

@@ -19,7 +19,7 @@ class WarmUps {
  public:
   // For shards that warm up together, the highest value applies.
   enum class Outcome : std::uint8_t {
-    ready,    // the reader has caught up, or is still making progress after `warm_up_ms`
+    ready,    // the reader has caught up, or has read for `warm_up_ms` without reducing its lag
     pending,  // the move waits
     failed,   // the reader has made no progress for `stall_timeout_ms`
   };
@@ -40,8 +40,10 @@ class WarmUps {
   struct Entry {
     Decision decision;
     std::int64_t started_ms = 0;
+    std::int64_t period_began_ms = 0;  // a period of `warm_up_ms` that reduces the lag is followed by another
     std::optional<std::int64_t> progressed_ms{};
     std::optional<std::uint64_t> lag_bytes{};
+    std::uint64_t earlier_lag_bytes = 0;  // at the start of the period
   };
 
   std::vector<ShardKey> colocated_on_same_host(ShardKey key) const;
