@@ -12,6 +12,8 @@ namespace shoal::engine {
 namespace {
 
 constexpr std::size_t row_page_bytes_max = 1024 * 1024;
+constexpr std::size_t entities_per_step = 512;
+constexpr std::size_t stored_entities_per_step = 32;
 
 RowPage page_of(Shard& shard, const RowQuery& query) {
   Rows& rows = shard.journal()->rows();
@@ -61,8 +63,7 @@ void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery&
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
   ctx.turn.begin();  // if the module crashes, no record is blamed
   RowPage found = page_of(*shard, query);
-  if (shard->journal()->store().has_failed())
-    return done(error(ErrorCode::unavailable, "{}: try again", why_store_failed));
+  if (const auto checked = check_store(*shard); !checked) return done(checked.error());
   await_commit(ctx, outflow, *shard,
                [done = std::move(done), page = std::move(found)](const Result<void>& commit) {
                  commit ? done(page) : done(commit.error());
@@ -73,13 +74,31 @@ std::vector<std::string> ids_in_memory(Shard& shard) {
   std::vector<std::string> ids = shard.states().ledger().ids(SIZE_MAX);
   for (const Entity* entity : shard.entities().all()) ids.emplace_back(entity->id());
   for (const auto& [id, parked] : shard.unrecovered().all()) ids.push_back(id);
-  const auto add = [&ids](std::uint64_t, std::string_view id) {
-    ids.emplace_back(id);
+  return ids;
+}
+
+// Once rows have been evicted, each entity costs a read of the store.
+std::uint64_t for_each_id_with_rows(Shard& shard, TagRange range,
+                                    const std::function<void(std::uint64_t, std::string_view)>& visit) {
+  ShardJournal& journal = *shard.journal();
+  const bool reads_store = journal.rows().has_holes() || journal.reminders().write_back().has_holes();
+  const std::size_t count_max = reads_store ? stored_entities_per_step : entities_per_step;
+  std::size_t count = 0;
+  const auto visit_some = [&](std::uint64_t hash, std::string_view id) {
+    const std::uint64_t tag = hash >> 32;
+    if (tag >= range.end) return false;
+    visit(tag, id);
+    if (++count % count_max == 0) range.end = tag + 1;
     return true;
   };
-  shard.journal()->rows().for_each_entity(0, add);
-  shard.journal()->reminders().for_each_entity(0, add);
-  return ids;
+  journal.rows().for_each_entity(range.first << 32, visit_some);
+  journal.reminders().for_each_entity(range.first << 32, visit_some);
+  return range.end;
+}
+
+Result<void> check_store(const Shard& shard) {
+  if (!shard.is_durable() || shard.journal()->store().is_intact()) return success();
+  return error(ErrorCode::unavailable, "{}: try again", why_store_failed);
 }
 
 std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::string_view id,

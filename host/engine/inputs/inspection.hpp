@@ -43,9 +43,17 @@ using OnRows = std::function<void(Result<RowPage>)>;
 // `describe_entity`, and refused if the type is not durable.
 void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery& query, OnRows done);
 
-// Returns the ids of all entities that the shard knows without its state store. An id may be repeated.
+// Returns the ids of the entities whose objects or states are in memory. An id may be repeated.
 // Requires: the shard is durable.
 std::vector<std::string> ids_in_memory(Shard& shard);
+
+// Calls `visit(tag, id)` for the entities in the range that have rows or reminders, possibly twice. It stops
+// early enough not to delay the lane, and returns the end of the tags that it has covered. It may also visit
+// some entities beyond that end. Requires: the shard is durable.
+std::uint64_t for_each_id_with_rows(Shard& shard, TagRange range,
+                                    const std::function<void(std::uint64_t, std::string_view)>& visit);
+// Fails with unavailable if the shard's state store has failed, so that earlier reads may have missed data.
+Result<void> check_store(const Shard& shard);
 
 struct EntityCopy {
   std::optional<journal::ReadState> state;                  // a revision of 0 means that the entity is erased

@@ -32,6 +32,9 @@ class StoreReader {
     watch_ = &watch;
   }
   bool has_failed() const { return has_failed_; }
+  // Unlike `has_failed`, this also notices a failure that another thread has found. Only if it returns true
+  // have that thread's earlier reads seen all of the shard's data.
+  bool is_intact() const { return !has_failed_ && (store_ == nullptr || !store_->has_failed(of_)); }
 
   // The following functions require `open`.
   // Has the store drop the shard.

@@ -217,10 +217,19 @@ Sampler::ShardSample* Sampler::home_of(const shoal_record& record, ShardSample& 
 Result<bool> Sampler::copy_state(const ShardSample& shard, SampledEntity& entity) {
   if (entity.id.empty()) return true;
   const ShardId number{entity.shard};
-  const auto read = [type = type_.number, number, id = entity.id](engine::Lane& lane) {
-    return engine::copy_entity(lane.core().ctx, lane.find_shard(type, number), id, entity_bytes_max);
+  struct Copied {
+    std::optional<engine::EntityCopy> entity;
+    Result<void> store;
   };
-  SHOAL_TRY(copy, on_lane<std::optional<engine::EntityCopy>>(host_.lanes->lane(type_, number), read));
+  const auto read = [type = type_.number, number, id = entity.id](engine::Lane& lane) {
+    engine::Shard* home = lane.find_shard(type, number);
+    auto copy = engine::copy_entity(lane.core().ctx, home, id, entity_bytes_max);
+    return Copied{std::move(copy),
+                  home != nullptr && home->is_open() ? engine::check_store(*home) : success()};
+  };
+  SHOAL_TRY(copied, on_lane<Copied>(host_.lanes->lane(type_, number), read));
+  SHOAL_TRYV(copied.store);
+  std::optional<engine::EntityCopy>& copy = copied.entity;
   if (!copy) {
     note("entities that are parked, moving, or larger than 1 MiB with their rows were skipped");
     return false;

@@ -56,6 +56,9 @@ Result<EntityScan::Step> EntityScan::step(Shard* shard, const Turn& turn) {
   if (!std::exchange(ownership_, ownership)) SHOAL_TRYV(begin(*shard));
   if (!pass_.began_ns) pass_.began_ns = turn.steady_now_ns();
   if (candidates_.empty()) {
+    // Entities that have only rows are not counted, so the range may be much too large for one page.
+    if (gathered_tag_ > from_.tag && turn.steady_now_ns() - *pass_.began_ns >= scan_pass_ns)
+      end_ = std::min(end_, Position{gathered_tag_});
     if (gathered_tag_ >= end_.tag) return end_pass(*shard);
     gather(*shard);
     return Step::worked;
@@ -81,7 +84,8 @@ bool EntityScan::is_full(const Turn& turn) const {
          (pass_.bytes > 0 && turn.steady_now_ns() - *pass_.began_ns >= scan_pass_ns);
 }
 
-EntityScan::Step EntityScan::end_pass(Shard& shard) {
+Result<EntityScan::Step> EntityScan::end_pass(Shard& shard) {
+  SHOAL_TRYV(check_store(shard));
   candidates_.clear();
   waits_since_ns_.reset();
   gathered_tag_ = Position::tag_end;
@@ -98,17 +102,7 @@ void EntityScan::gather(Shard& shard) {
                                                              count_in_memory(shard)))};
   std::vector<std::pair<std::uint64_t, std::string>> ids;
   const auto take = [&ids](std::uint64_t tag, std::string_view id) { ids.emplace_back(tag, id); };
-  if (shard.is_durable()) {
-    const auto take_some = [&](std::uint64_t hash, std::string_view id) {
-      const std::uint64_t tag = hash >> 32;
-      if (tag >= range.end) return false;
-      take(tag, id);
-      if (ids.size() % (2 * entities_per_gathering) == 0) range.end = tag + 1;
-      return true;
-    };
-    shard.journal()->rows().for_each_entity(range.first << 32, take_some);
-    shard.journal()->reminders().for_each_entity(range.first << 32, take_some);
-  }
+  if (shard.is_durable()) range.end = for_each_id_with_rows(shard, range, take);
   shard.entities().for_each_id(range, take);
   shard.states().ledger().for_each_id(range, take);
   shard.unrecovered().for_each_id(range, take);
@@ -176,7 +170,7 @@ void EntityScan::visit_row(Shard& shard, const Position& at) {
   add({at, Line::Kind::described, std::move(json)});
 }
 
-// Rows are always in memory, so the first pass lists all of them.
+// The first pass lists all rows, including those that it has to read from the store.
 void EntityScan::advance(const Shard& shard) {
   waits_since_ns_.reset();
   from_pool_.reset();

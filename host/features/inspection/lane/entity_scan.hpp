@@ -40,7 +40,8 @@ class EntityScan {
   EntityScan(management::ListingRequest request, Position from);
 
   // Gathers a few hundred ids, or visits one entity or row. Fails with `unavailable` if the shard is null, is
-  // not open or has been reopened, and with `refused` if states are wanted but cannot be described. [lane]
+  // not open, has been reopened or has lost its store, and with `refused` if states are wanted but cannot be
+  // described. [lane]
   Result<Step> step(Shard* shard, const Turn& turn);
 
   // Whether the pass that has ended must be followed by `read_store` and further steps.
@@ -67,7 +68,7 @@ class EntityScan {
 
   Result<void> begin(Shard& shard);
   bool is_full(const Turn& turn) const;
-  Step end_pass(Shard& shard);
+  Result<Step> end_pass(Shard& shard);
   void gather(Shard& shard);
   // These two functions return false if the entity has to be visited again later.
   bool visit_entity(Shard& shard, const Turn& turn, const Candidate& candidate);

@@ -27,6 +27,8 @@ void ScanRun::stop() {
 // The jobs take turns, and a job that waits passes its turn on.
 bool ScanRun::run_slice() {
   using Step = EntityScan::Step;
+  // A page would be refused at its end, and the rows that it reads would need memory too.
+  if (outflow_.backlog().is_full() && !ctx_.shared_state.is_store_stuck) return false;
   ctx_.begin_turns(ctx_.steady_ns());
   ctx_.turn.begin();  // if the module crashes, no record is blamed
   const std::int64_t until_ns = ctx_.turn.steady_now_ns() + scan_slice_ns;

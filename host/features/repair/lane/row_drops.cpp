@@ -33,7 +33,8 @@ bool RowDrops::step() {
 
 // Returns false once it has passed the last entity.
 bool RowDrops::drop_some(Shard& shard, const std::string& prefix, Drop& drop) {
-  constexpr std::size_t entities_a_step = 64;
+  const std::size_t entities_a_step =
+      shard.journal()->rows().has_holes() ? 16 : 64;  // each may wait for reads
   std::vector<std::pair<std::uint64_t, std::string>> entities;
   shard.journal()->rows().for_each_entity(drop.hash_min, [&](std::uint64_t hash, std::string_view id) {
     entities.emplace_back(hash, id);

@@ -52,8 +52,8 @@ class SourceCommands : public LanePart {
             const Done& done) const;
   // Fails with unavailable unless the shard is here and running, has no open asks, and all its sources are
   // paused and drained. A non-durable shard then discards its entities without their last turns, and the
-  // result is empty. For a durable shard, the result has the ids that the caller must erase, besides those in
-  // the state store.
+  // result is empty. For a durable shard, the result has the ids that the caller must erase, besides those
+  // that have only rows, reminders or a state in the state store.
   Result<std::vector<std::string>> begin_reset(TypeNumber type, ShardId number) const;
 
   // --- The reset of a pipeline (see ../resetting.md). The type must be timed. `done` is called after the

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "host/engine/inputs/inspection.hpp"
 #include "host/features/repair/lane/edit_run.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 
@@ -44,6 +45,12 @@ Result<void> TimeReset::take_step(engine::Lane& lane, const engine::ShardKey& ke
     return error(ErrorCode::unavailable, "outputs are in flight");
   if (step_ != Step::erase) return success();
   SHOAL_TRY(ids, commands.begin_reset(type, shard));
+  for (engine::TagRange tags{0, std::uint64_t{1} << 32}; tags.first < tags.end;) {
+    tags.first =
+        engine::for_each_id_with_rows(*lane.find_shard(type, shard), tags,
+                                      [&ids](std::uint64_t, std::string_view id) { ids.emplace_back(id); });
+  }
+  SHOAL_TRYV(engine::check_store(*lane.find_shard(type, shard)));
   for (const std::string& id : ids)
     engine::erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, expect());
   commands.set_epoch(type, {shard, 1}, expect());  // only waits for a commit
