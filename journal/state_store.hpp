@@ -132,6 +132,8 @@ class StateStore {
   virtual Result<void> drop(LogShard shard) = 0;
 
   virtual StoreSize size() = 0;
+  // Estimates the space that the type's states and rows take. It may read the disk.
+  virtual std::uint64_t disk_bytes(TypeNumber) { return 0; }
 };
 
 }  // namespace shoal::journal

@@ -31,6 +31,15 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "slow_journal",
      .next_step = "check the latency and the free space of the journal's disk or brokers",
      .command = "shoal status"},
+    {.code = "slow_store",
+     .next_step =
+         "if the lag keeps growing, give the host more memory, put journal.state_store_directory on a "
+         "faster disk, or add lanes or hosts",
+     .command = "shoal status"},
+    {.code = "store_stuck",
+     .message = "the state store of this host is not responding",
+     .next_step =
+         "check the disk of journal.state_store_directory; work continues by itself when it responds"},
     {.code = "slow_sink",
      .message = "emitted records are not delivered to Kafka",
      .next_step = "check the leaders, the in-sync replicas and the quotas of the output topic",
@@ -138,9 +147,9 @@ constexpr IssueCode all_issue_codes[] = {
      .message = "the host uses more memory than its limit",
      .next_step = "restart with more memory and a higher node.memory_limit"},
     {.code = "row_memory_full",
-     .cause = "at 100 %, input that adds rows or reminders waits",
-     .next_step =
-         "restart with a higher node.row_memory_percent or memory limit, add hosts, or erase entities"},
+     .cause =
+         "the host has no state store, or the type is replicated, so they stay in memory without a limit",
+     .next_step = "use a state store, restart with more memory, add hosts, or erase entities"},
     {.code = "large_states",
      .next_step = "keep the collections of the state in rows (shoal::Map, Set or Deque), which are saved "
                   "one by one"},
@@ -325,6 +334,9 @@ constexpr IssueCode all_issue_codes[] = {
      .cause = "the host is receiving or recovering its shards",
      .next_step = "wait; if this lasts, look for another issue of this host",
      .command = "shoal shard list",
+     .is_routine = true},
+    {.code = "shards_recovering",
+     .next_step = "wait; standbys shorten a recovery, and so does a state store that survives a restart",
      .is_routine = true},
     {.code = "credentials_invalid",
      .message = "a changed token file or certificate is not in effect",

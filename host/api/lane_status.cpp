@@ -42,6 +42,18 @@ void describe(Fields& fields, RetryingAsksStatus& asks) {
       .null_if_empty();
 }
 
+void describe(Fields& fields, RecoveryStatus& recovery) {
+  fields.name("Recovery", "The shards of a type that this host is rebuilding from their logs.");
+  fields.add("shards", recovery.shards, "Shards that are claiming or replaying their logs.")
+      .gauge("shoal_type_recovering_shards");
+  fields.add("percent", recovery.percent, "How much of the logs has been replayed.");
+  fields.add("seconds", recovery.seconds, "How long the recovery has taken so far.");
+  fields
+      .add("seconds_left", recovery.seconds_left,
+           "An estimate of the remaining time, or null while nothing is being replayed.")
+      .gauge("shoal_type_recovery_remaining_seconds");
+}
+
 void describe(Fields& fields, TypeStatus& type) {
   fields.name("Type", "An entity type. Counts cover the shards on this host.");
   fields.add("name", type.name, "The name of the type.").label("type");
@@ -90,11 +102,20 @@ void describe(Fields& fields, TypeStatus& type) {
       .add("reordered_total", type.reordered_total,
            "Records that ran after a newer one of their key from another partition, in a sample of the keys.")
       .counter("shoal_type_reordered_records_total");
-  fields.add("rows", type.rows, "The rows of its entities.").gauge("shoal_type_rows");
+  fields.add("rows", type.rows, "The rows of its entities, in memory or on disk.").gauge("shoal_type_rows");
   fields
       .add("row_memory_bytes", type.row_memory_bytes,
            "The memory of its rows and reminders, also in standbys.")
       .gauge("shoal_type_row_memory_bytes");
+  fields
+      .add("memory_bytes", type.memory_bytes,
+           "An estimate of the memory of its entities, rows and reminders, also in standbys.")
+      .gauge("shoal_type_memory_bytes");
+  fields
+      .add("disk_bytes", type.disk_bytes,
+           "An estimate of the space that it takes in the state store, also for standbys.")
+      .gauge("shoal_type_disk_bytes");
+  fields.add("recovery", type.recovery, "Null unless shards of the type are being recovered.");
   fields
       .add("active_entities_max", type.active_entities_max,
            "The limit on active entities, or null if there is none.")
@@ -116,6 +137,13 @@ void describe(Fields& fields, LaneStatus& lane) {
       .add("message_dead_letters_total", lane.message_dead_letters_total,
            "Tells and asks that were rejected or failed.")
       .counter("shoal_lane_message_dead_letters_total");
+  fields
+      .add("store_reads_total", lane.store_reads_total,
+           "Reads of the state store that the lane has waited for.")
+      .counter("shoal_lane_store_reads_total");
+  fields
+      .add("store_read_seconds_total", lane.store_read_seconds_total, "The time that these reads have taken.")
+      .counter("shoal_lane_store_read_seconds_total");
   fields.add("inbox_bytes", lane.inbox_bytes, "The size of the messages and replies in the lane's inbox.")
       .gauge("shoal_lane_inbox_bytes");
   fields

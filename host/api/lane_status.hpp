@@ -44,6 +44,15 @@ struct RetryingAsksStatus {
 
 void describe(Fields& fields, RetryingAsksStatus& asks);
 
+struct RecoveryStatus {
+  std::uint64_t shards = 0;
+  std::uint32_t percent = 0;
+  double seconds = 0;
+  std::optional<double> seconds_left{};
+};
+
+void describe(Fields& fields, RecoveryStatus& recovery);
+
 struct TypeStatus {
   std::string name;
   std::string module;
@@ -69,6 +78,9 @@ struct TypeStatus {
   std::uint64_t breaker_trips_total = 0;
   std::uint64_t rows = 0;
   std::uint64_t row_memory_bytes = 0;
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t disk_bytes = 0;
+  std::optional<RecoveryStatus> recovery{};
 };
 
 void describe(Fields& fields, TypeStatus& type);
@@ -93,6 +105,8 @@ struct LaneStatus {
   std::uint64_t journal_growing_shards = 0;
   double turn_seconds = 0;
   std::optional<StuckTurn> stuck{};
+  std::uint64_t store_reads_total = 0;
+  double store_read_seconds_total = 0;
 };
 
 void describe(Fields& fields, LaneStatus& lane);

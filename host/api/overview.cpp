@@ -27,6 +27,9 @@ void describe(Fields& fields, TypeActivity& type) {
   fields.add("parked", type.parked, "Parked entities.");
   fields.add("shards", type.shards, "Its shards. 0 for a type that is local to each member.");
   fields.add("unassigned", type.unassigned, "Its shards without a home.");
+  fields.add("memory_bytes", type.memory_bytes,
+             "An estimate of its memory on all hosts, including standbys.");
+  fields.add("disk_bytes", type.disk_bytes, "An estimate of its space in their state stores.");
 }
 
 void describe(Fields& fields, SinkActivity& sink) {

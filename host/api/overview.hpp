@@ -74,6 +74,8 @@ struct TypeActivity {
   std::uint64_t parked = 0;
   std::uint64_t shards = 0;
   std::uint64_t unassigned = 0;
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t disk_bytes = 0;
 };
 
 void describe(Fields& fields, TypeActivity& type);

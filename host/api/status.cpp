@@ -67,8 +67,8 @@ void describe(Fields& fields, MemoryStatus& memory) {
 
 void describe(Fields& fields, StateStoreStatus& store) {
   fields.name("StateStore",
-              "The state store, which keeps the state of passivated durable entities on the local disk.");
-  fields.add("entities", store.entities, "The approximate number of states in the store.")
+              "The state store, which keeps the states and rows of durable entities on the local disk.");
+  fields.add("entities", store.entities, "The approximate number of stored states, rows and reminders.")
       .gauge("shoal_state_store_entities");
   fields.add("disk_bytes", store.disk_bytes, "The size of the store's files.")
       .gauge("shoal_state_store_disk_bytes");

@@ -66,8 +66,12 @@ std::int64_t LaneWaits::oldest_turn_ms(const engine::BlockingPool& pool, shardin
 
 sharding::Waits::Shard LaneWaits::wait_of(const engine::OpenType& type, sharding::ShardKey key,
                                           std::int64_t now_ms) const {
-  const Thread& lane = threads_.at(&lanes_.lane(type.placement->lane_of(key.shard)).turn_watch());
+  const engine::TurnWatch& watch = lanes_.lane(type.placement->lane_of(key.shard)).turn_watch();
+  const Thread& lane = threads_.at(&watch);
   if (const std::int64_t lane_ms = now_ms - lane.since_ms; lane_ms > 0) {
+    // A turn that hangs in a read of this host's disk would run on another host.
+    const std::int64_t read_since_ms = watch.store_since_ns() / engine::ns_per_ms;
+    if (read_since_ms != 0 && 2 * (now_ms - read_since_ms) >= lane_ms) return {Stall::journal, lane_ms};
     if (!lane.running) return {Stall::lane, lane_ms};
     if (lane.running == key) return {Stall::own, lane_ms};
   }

@@ -80,8 +80,8 @@ std::string LaneStores::issue(const engine::LaneGroup& lanes) const {
   }
   if (cause.empty()) return "";
   return fmt::format(
-      "the state store in {} cannot be written: {}; entities keep running, but {} MiB of their states are "
-      "buffered in memory and their logs are not truncated",
+      "the state store in {} cannot be written: {}; {} MiB of states are buffered in memory, logs are not "
+      "truncated, and input waits once the memory for states or rows is full",
       directory_.string(), cause, backlog_bytes / (1024 * 1024));
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// LaneStores owns a host's state store, the local cache of passivated entities' states, and gives each lane
+// LaneStores owns a host's state store, the local cache of its entities' states and rows, and gives each lane
 // access to the store. [control]
 
 #include <chrono>

@@ -160,6 +160,24 @@ class RocksStateStore final : public StateStore {
     return {number("estimate-num-keys"), number("total-sst-files-size")};
   }
 
+  std::uint64_t disk_bytes(TypeNumber type) override {
+    const std::shared_lock lock(mutex_);
+    if (opening_.database == nullptr) return 0;
+    rocksdb::SizeApproximationOptions options;
+    options.include_memtables = true;
+    std::uint64_t sum = 0;
+    for (const auto begin_of : {states_begin, rows_begin}) {
+      const std::string from = begin_of({type, ShardId{0}});
+      const std::string to = end_of(begin_of({type, ShardId{UINT32_MAX}}));
+      const rocksdb::Range range(from, to);
+      std::uint64_t bytes = 0;
+      rocksdb::DB& database = *opening_.database;
+      if (database.GetApproximateSizes(options, database.DefaultColumnFamily(), &range, 1, &bytes).ok())
+        sum += bytes;
+    }
+    return sum;
+  }
+
  private:
   // How a shard's stored states relate to what its owner expects. `hidden`: the shard was dropped but is
   // still on disk. `lost`: the states are gone, and the owner does not know that yet.

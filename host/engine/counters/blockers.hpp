@@ -72,19 +72,21 @@ enum class Blocker : std::uint8_t {
 
 // What a partition's records are waiting for, if it has any that are unfinished.
 enum class Bottleneck : std::uint8_t {
-  turns,       // the lane, or the pool of a blocking type, is busy with other turns
-  recovery,    // the partition's shard is not open yet
-  broker,      // the consumer has no records for the lane
-  journal,     // the shard's log or the state store
-  sink,        // acknowledgements of emitted records
-  receiver,    // the entities to which the shard has sent tells or asks
-  stash,       // an entity has stashed a record
-  join,        // another partition of the shard
-  tracing,     // the commit that precedes each turn while the shard looks for the cause of crashes
-  retry,       // a handler has thrown `shoal::Retry`
-  unreadable,  // an entity's state cannot be read
+  turns,         // the lane, or the pool of a blocking type, is busy with other turns
+  recovery,      // the partition's shard is not open yet
+  broker,        // the consumer has no records for the lane
+  journal,       // the shard's log
+  store_reads,   // states that the state store's thread is reading
+  store_writes,  // the state store has to write states or rows first (see StoreBacklog)
+  sink,          // acknowledgements of emitted records
+  receiver,      // the entities to which the shard has sent tells or asks
+  stash,         // an entity has stashed a record
+  join,          // another partition of the shard
+  tracing,       // the commit that precedes each turn while the shard looks for the cause of crashes
+  retry,         // a handler has thrown `shoal::Retry`
+  unreadable,    // an entity's state cannot be read
 };
-inline constexpr std::size_t bottleneck_count = 11;
+inline constexpr std::size_t bottleneck_count = 13;
 
 // A set of at most 64 enumerators.
 template <class Enum>
@@ -158,7 +160,7 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::solo_turn, {activation, passivation, reset}},
       {Blocker::turns_deferred, {record, forwarded_record}},
       {Blocker::crash_verdict, {rollout}},
-      {Blocker::store_reads_full, {record}, Bottleneck::journal},
+      {Blocker::store_reads_full, {record}, Bottleneck::store_reads},
       {Blocker::unassigned, {record}},
       {Blocker::lease_expired, suspended},
       {Blocker::preparing, suspended},

@@ -181,8 +181,13 @@ struct TypeCounters {
   std::atomic<std::uint64_t> rows{0};
   std::atomic<std::uint64_t> row_bytes{0};
   ShownText large_states;
-  std::atomic<std::uint64_t> state_outside_events{0};  // 1 if an audit of the newest generation has failed
-  std::atomic<std::uint64_t> shards_closed{0};         // durable shards that do not own their logs
+  // The next four are as of the last tick, too.
+  std::atomic<std::uint64_t> memory_bytes{0};           // see Shard::memory_bytes; it includes standbys
+  std::atomic<std::uint64_t> resident_row_bytes{0};     // the part of `row_bytes` that has no store to go to
+  std::atomic<std::uint64_t> shards_recovering{0};      // they are claiming or replaying their logs
+  std::atomic<std::uint64_t> unreplayed_millionths{0};  // the sum of the shares that they have yet to replay
+  std::atomic<std::uint64_t> state_outside_events{0};   // 1 if an audit of the newest generation has failed
+  std::atomic<std::uint64_t> shards_closed{0};          // durable shards that do not own their logs
   // The number of workers that have failed recently, and a description of one of them, as of the last tick.
   std::atomic<std::uint64_t> failing_workers{0};
   ShownText worker_failure;
@@ -268,6 +273,10 @@ struct LaneCounters {
   std::atomic<std::uint64_t> store_backlog_bytes{0};  // states that wait to be written to the state store
   std::atomic<std::uint64_t> store_rebuilds{0};       // shards whose store was rebuilt from the log
   std::atomic<std::uint64_t> store_stuck{0};          // 1 if the state store cannot be written
+  // How much of the last seconds input has waited for the store's writes, and for how long it has waited
+  // without any write finishing.
+  std::atomic<std::uint64_t> store_wait_percent{0};
+  std::atomic<std::uint64_t> store_stall_ms{0};
   ShownText refused;             // describes outputs that durable shards cannot send, with advice
   ShownText retained_letters;    // describes non-durable shards' rejected dead letters, with advice
   ShownText stalled_tells;       // names a shard that has not acknowledged reliable tells for too long

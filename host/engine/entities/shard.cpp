@@ -527,13 +527,14 @@ void Shard::describe(std::string_view id, OnDescribed done) {
   pool_turns_.describe(id, std::move(done));
 }
 
-// An object's heap memory is assumed to be about the size of its serialized state.
+// An object's heap memory is assumed to be the mean size of a checkpoint's states, rows and reminders.
 std::uint64_t Shard::memory_bytes() const {
   if (!is_durable()) return entities_.bytes() + ordered_asks().bytes();
   const StoredStates& states = states_.ledger();
-  const std::uint64_t with_state =
-      std::max<std::uint64_t>(entities_.size() + states.size(), states.stored_count());
-  const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
+  const std::uint64_t items =
+      std::max<std::uint64_t>(entities_.size() + states.size(), states.stored_count()) +
+      journal()->rows().size() + journal()->reminders().size();
+  const std::uint64_t state_bytes = items == 0 ? 0 : journal()->checkpoint().bytes() / items;
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + journal()->tables().bytes() +
          ordered_asks().bytes();
 }

@@ -17,6 +17,13 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds check_interval = 1s;
 constexpr auto warn_interval = 1min;
 
+// Includes the read that is under way.
+std::int64_t store_ns_until(TurnWatchdog::Clock::time_point now, const TurnWatch& watch) {
+  const std::int64_t since_ns = watch.store_since_ns();
+  const std::int64_t now_ns = std::chrono::nanoseconds(now.time_since_epoch()).count();
+  return watch.store_ns() + (since_ns == 0 ? 0 : now_ns - since_ns);
+}
+
 }  // namespace
 
 TurnWatchdog::TurnWatchdog(Options options) : options_(std::move(options)), seen_(options_.watches.size()) {}
@@ -33,7 +40,9 @@ void TurnWatchdog::check_lane(LaneIndex lane, Clock::time_point now, std::int64_
     const std::lock_guard lock(mutex_);
     Seen& seen = seen_[lane.value];
     if (!running || running->turn != seen.turn) {
-      seen = running ? Seen{running->turn, now, epoch_ms, now + options_.warn_after} : Seen{};
+      seen = running ? Seen{running->turn, now, epoch_ms, now + options_.warn_after,
+                            store_ns_until(now, *options_.watches[lane.value])}
+                     : Seen{};
       return;
     }
     if (now < seen.warn_due) return;
@@ -61,6 +70,8 @@ TurnWatchdog::State TurnWatchdog::state(LaneIndex lane, Clock::time_point now) c
                                       std::move(names.module), std::move(names.version),   seen.since_ms,
                                       running->is_last};
   state.shard = running->shard;
+  const std::chrono::nanoseconds in_store(store_ns_until(now, *options_.watches[lane.value]) - seen.store_ns);
+  state.waits_for_store = 2 * in_store >= now - seen.since;
   return state;
 }
 
@@ -87,6 +98,10 @@ management::HealthIssue stuck_lane_issue(LaneIndex lane, const TurnWatchdog::Sta
   management::HealthIssue issue = stuck_issue(fmt::format("lane {}", lane.value), state);
   issue.next_step = "if the turn does not end, load a fixed module; the host aborts at node.turn_timeout";
   issue.lane = lane.value;
+  if (!state.waits_for_store) return issue;
+  issue.code = "store_stuck";
+  issue.cause = "the turn has spent most of that time waiting for reads of the state store";
+  issue.next_step.clear();
   return issue;
 }
 

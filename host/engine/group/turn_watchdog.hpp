@@ -35,6 +35,7 @@ class TurnWatchdog {
     double seconds = 0;
     std::optional<management::StuckTurn> stuck;  // set if the duration exceeds `warn_after`
     ShardId shard{};                             // of the stuck turn
+    bool waits_for_store = false;  // that turn has spent most of its time in reads of the state store
   };
   struct Options {
     std::vector<const TurnWatch*> watches;    // one for each watched thread; they must outlive the watchdog
@@ -61,6 +62,7 @@ class TurnWatchdog {
     Clock::time_point since{};
     std::int64_t since_ms = 0;
     Clock::time_point warn_due{};
+    std::int64_t store_ns = 0;  // the thread's total time in reads of the state store, at `since`
   };
 
   void check_lane(LaneIndex lane, Clock::time_point now, std::int64_t epoch_ms);

@@ -37,6 +37,7 @@ void StoreBacklog::write() {
 }
 
 void StoreBacklog::written(Shard& shard, std::uint64_t number) {
+  ++writes_;
   shard.states().written(number);
   if (shard.states().is_behind() && !postpones(shard)) shard.write_states();
 }

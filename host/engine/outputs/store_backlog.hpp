@@ -30,6 +30,9 @@ class StoreBacklog {
     return ctx_.shared_state.are_rows_full ||
            (ctx_.shared_state.store_backlog >= ctx_.options.store_backlog_bytes_max && bytes() >= bytes_max_);
   }
+  bool holds_replay() const;
+  // The number of writes that the store has finished.
+  std::uint64_t writes() const { return writes_; }
   // Writes committed states to the store. This is called at least once per tick.
   void write();
   // Called when the store has finished the shard's writes up to `number`. Continues to write if more is due.
@@ -45,12 +48,12 @@ class StoreBacklog {
   void store_goes_on();
 
  private:
-  bool holds_replay() const;
   bool postpones(const Shard& shard) const;
 
   LaneContext& ctx_;
   std::size_t bytes_max_ = ctx_.options.store_backlog_bytes_max;
   std::size_t unwritten_bytes_max_ = 0;
+  std::uint64_t writes_ = 0;
   std::int64_t postponed_until_ns_ = 0;
   std::vector<journal::ReadChunk> chunks_;
 };

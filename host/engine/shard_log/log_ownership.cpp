@@ -24,6 +24,7 @@ void LogOwnership::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   next_ = outcome.next.value;
   committed_ = next_ - 1;
   uncommitted_from_ = next_;
+  first_read_ = 0;
   // The former owner may reply for as long as its lease lasts, which a `leave` does not change.
   answers_from_ns_ = std::max(answers_from_ns_, now_ns + outcome.earlier_lease_ms * ns_per_ms);
   lease_start_.reset();

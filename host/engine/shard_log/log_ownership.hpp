@@ -54,6 +54,17 @@ class LogOwnership {
   void claim();
   // Requires: the phase is `claiming`.
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
+  // Called for each log record or fragment that a recovery reads.
+  void read(journal::Sequence sequence) {
+    if (first_read_ == 0) first_read_ = sequence.value;
+    last_read_ = sequence.value;
+  }
+  // The share of the recovery's log records that have not been read yet, from 1 to 0.
+  double unread_share() const {
+    if (phase_ != Phase::recovering || first_read_ == 0) return 1;
+    if (last_read_ >= appended()) return 0;
+    return static_cast<double>(appended() - last_read_) / static_cast<double>(next_ - first_read_);
+  }
   void replayed(journal::RecordKind kind) {
     using enum journal::RecordKind;
     if (kind != closed && kind != crashes && kind != producer) was_empty_ = false;
@@ -115,6 +126,8 @@ class LogOwnership {
   std::uint64_t next_ = 1;
   std::uint64_t committed_ = 0;
   std::uint64_t uncommitted_from_ = 1;
+  std::uint64_t first_read_ = 0;  // since the claim; 0 for none
+  std::uint64_t last_read_ = 0;
   std::int64_t lease_ns_;
   std::int64_t answers_from_ns_ = 0;
   std::optional<ClockReading> lease_start_;

@@ -185,6 +185,7 @@ class ShardJournal {
       if (is_reading_ahead()) ownership_.read_ahead(stored.header.sequence);
       continuous_->replay(stored, bytes);
     }
+    ownership_.read(stored.header.sequence);
     checkpoint_.replayed(stored.header, bytes);
   }
   // Called after that for each whole log record.

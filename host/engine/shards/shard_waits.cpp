@@ -13,13 +13,15 @@ constexpr std::uint32_t failed_claims_max = 2;
 
 // Returns a number that changes with the shard's progress, or nullopt if the shard does not wait for storage.
 // Shards are recovered a few at a time, so any recovery on the lane is progress for all that are opening.
+// So is a write of the store for which the replay waits.
 std::optional<std::uint64_t> storage_progress(const LaneContext& ctx, const ShardTable::Durable& durable,
                                               const StoreBacklog& backlog, std::uint64_t recovery_steps) {
   const LogOwnership& log = durable.shard->journal()->log_ownership();
   if (durable.shard->is_preparing()) return std::nullopt;
-  if (!log.is_open()) return durable.claims_failed < failed_claims_max ? recovery_steps : 0;
+  if (!log.is_open() && durable.claims_failed >= failed_claims_max) return 0;
+  if (!log.is_open()) return recovery_steps + (backlog.holds_replay() ? backlog.writes() : 0);
   if (log.awaits_commit() || ctx.counters.log_full != 0) return log.committed();
-  if (backlog.is_full()) return backlog.bytes();
+  if (backlog.is_full()) return backlog.writes();
   return std::nullopt;
 }
 

@@ -29,6 +29,7 @@ using management::Why;
 constexpr std::int64_t lane_reply_timeout_ms = 400;  // the other members wait for a second
 constexpr std::size_t names_listed_max = 8;
 constexpr double busy_share_min = 0.8;
+constexpr double store_share_min = 0.2;
 constexpr std::string_view parked_code = "parked_entities";
 
 std::string partition_name(const LagMonitor::PartitionReport& report) {
@@ -65,6 +66,20 @@ std::string progress_text(const sharding::ReaderStatus& reader) {
   return fmt::format("{}, {} KiB and {} of lag",
                      reader.state == ReaderState::caught_up ? "caught up" : "catching up",
                      reader.lag_bytes >> 10, duration_text(static_cast<std::int64_t>(reader.lag_ms)));
+}
+
+// A lane that works at the speed of its disk is a fact, not an issue.
+void add_store_waits(const engine::Lane& lane, const TurnSampler::Profile& profile, std::string name,
+                     Why& why) {
+  std::vector<std::string> waits;
+  if (profile.store_share >= store_share_min) {
+    waits.push_back(fmt::format("reads take {:.0f} % of the lane's time, at {} µs each",
+                                profile.store_share * 100, profile.store_read_us));
+  }
+  if (const std::uint64_t percent = lane.counters().store_wait_percent;
+      static_cast<double>(percent) >= store_share_min * 100)
+    waits.push_back(fmt::format("input waits for writes {} % of the time", percent));
+  if (!waits.empty()) why.facts.push_back({std::move(name), fmt::format("{}", fmt::join(waits, "; "))});
 }
 
 // Forwarding is a fact, not an issue. An empty `type` stands for all types.
@@ -272,9 +287,12 @@ void Explainer::explain_host(const Subject& host, const management::Status& stat
   why.facts.push_back({"version", status.version});
   why.facts.push_back({"memory", fmt::format("{} MiB in use{}", status.memory.used_bytes >> 20,
                                              status.memory.is_shedding ? ", passivating entities" : "")});
-  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane)
-    why.facts.push_back(
-        {fmt::format("lane {}", lane), activity_text(options_.lag->profile_of(LaneIndex{lane}))});
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
+    const TurnSampler::Profile profile = options_.lag->profile_of(LaneIndex{lane});
+    why.facts.push_back({fmt::format("lane {}", lane), activity_text(profile)});
+    add_store_waits(options_.lanes->lane(LaneIndex{lane}), profile, fmt::format("disk of lane {}", lane),
+                    why);
+  }
 }
 
 // An error of a host as a whole affects the types that have shards there.
@@ -374,12 +392,14 @@ void Explainer::add_threads(const Subject& shard, const engine::OpenType& type, 
                                                 duration_text(evidence_window_ms))});
 }
 
-// Adds this host's busiest lane and its busy pools, if there are any.
+// Adds this host's busiest lane, its busy pools, and its lanes that wait for the disk, if there are any.
 void Explainer::add_busy_threads(Why& why) const {
   TurnSampler::Profile busiest;
   std::uint32_t index = 0;
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
     TurnSampler::Profile profile = options_.lag->profile_of(LaneIndex{lane});
+    add_store_waits(options_.lanes->lane(LaneIndex{lane}), profile,
+                    fmt::format("disk of lane {} of {}", lane, options_.config->get()->node.name), why);
     if (profile.busy <= busiest.busy) continue;
     busiest = std::move(profile);
     index = lane;

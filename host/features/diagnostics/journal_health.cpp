@@ -1,12 +1,18 @@
-// The checks and warnings about the journal and the state store.
+// The checks, warnings and status of the journal, its recoveries, and the state store.
 
 #include <fmt/core.h>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 
 #include "host/api/issue_text.hpp"
+#include "host/base/worker.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/diagnostics/diagnostics.hpp"
+#include "host/features/diagnostics/recovery_progress.hpp"
 #include "host/features/diagnostics/slow_commits.hpp"
 #include "host/process/clock.hpp"
 #include "host/storage/shard_logs.hpp"
@@ -17,6 +23,9 @@ namespace {
 
 using management::Check;
 using management::Severity;
+
+constexpr double long_recovery_seconds = 3;
+constexpr std::chrono::seconds disk_usage_interval{2};
 
 Check check_journal(const HostParts& host, const ShardLogs& logs) {
   const ClosedShards closed = host.sharding == nullptr ? ClosedShards::all : ClosedShards::failed;
@@ -59,9 +68,75 @@ void add_checkpoint_warning(const engine::LaneGroup& lanes, std::vector<manageme
   }
 }
 
+management::HealthIssue recovery_issue(const std::string& type, const management::RecoveryStatus& recovery) {
+  const auto text_of = [](double seconds) {
+    return management::duration_text(static_cast<std::int64_t>(seconds * 1e3));
+  };
+  return {.code = "shards_recovering",
+          .message = fmt::format("type {}: this host is recovering {} of its shards", type, recovery.shards),
+          .cause = fmt::format(
+              "it has replayed {} % of their logs in {}, and {}", recovery.percent, text_of(recovery.seconds),
+              recovery.seconds_left ? "needs about " + text_of(*recovery.seconds_left) + " more"
+                                    : "is claiming or fetching them"),
+          .type = type};
+}
+
+void add_recoveries(HostParts& host) {
+  struct Recoveries {
+    std::mutex mutex;
+    std::map<std::string, RecoveryProgress> of_type;
+  };
+  auto& recoveries = host.features.make<Recoveries>();
+  host.features.on_poll([&](Features::Clock::time_point) {
+    const std::lock_guard lock(recoveries.mutex);
+    for (const auto& type : host.types.all()) {
+      recoveries.of_type[type->name].add(
+          {process::steady_ms(), type->sum(&engine::TypeCounters::shards_recovering),
+           static_cast<double>(type->sum(&engine::TypeCounters::unreplayed_millionths)) / 1e6});
+    }
+  });
+  host.health.add_warnings([&](HostHealth::Issues& issues) {
+    const std::lock_guard lock(recoveries.mutex);
+    for (const auto& [type, progress] : recoveries.of_type) {
+      if (const auto recovery = progress.status(); recovery && recovery->seconds >= long_recovery_seconds)
+        issues.push_back(recovery_issue(type, *recovery));
+    }
+  });
+  host.health.add_status([&](management::Status& status) {
+    const std::lock_guard lock(recoveries.mutex);
+    for (management::TypeStatus& type : status.types) type.recovery = recoveries.of_type[type.name].status();
+  });
+}
+
+// The estimates have their own thread, because the status must not wait for a disk that hangs.
+void add_disk_usage(HostParts& host, journal::StateStore& store) {
+  struct DiskUsage {
+    std::mutex mutex;
+    std::map<std::string, std::uint64_t> of_type;
+    std::unique_ptr<base::Worker> worker = std::make_unique<base::Worker>();
+  };
+  auto& usage = host.features.make<DiskUsage>();
+  host.features.on_stop("the estimates of disk usage", [&usage] { usage.worker.reset(); });
+  usage.worker->run([&, &worker = *usage.worker] {
+    while (!worker.stops_within(disk_usage_interval)) {
+      for (const auto& type : host.types.all()) {
+        const std::uint64_t bytes = store.disk_bytes(type->number);
+        const std::lock_guard lock(usage.mutex);
+        usage.of_type[type->name] = bytes;
+      }
+    }
+  });
+  host.health.add_status([&](management::Status& status) {
+    const std::lock_guard lock(usage.mutex);
+    for (management::TypeStatus& type : status.types) type.disk_bytes = usage.of_type[type.name];
+  });
+}
+
 }  // namespace
 
 void add_journal_health(HostParts& host, const JournalParts& journal) {
+  add_recoveries(host);
+  if (journal.stores != nullptr) add_disk_usage(host, journal.stores->store());
   auto& commits = host.features.make<SlowCommits>(host.lanes.count());
   host.features.on_poll([&](Features::Clock::time_point) {
     for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {

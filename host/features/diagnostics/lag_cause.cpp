@@ -14,17 +14,21 @@ using engine::Bottleneck;
 using management::duration_text;
 using management::HealthIssue;
 
+constexpr std::int64_t long_wait_ms = 1'000;
+
 Bottleneck main_bottleneck(const LagEvidence& evidence) {
   return static_cast<Bottleneck>(std::ranges::max_element(evidence.bottlenecks) -
                                  evidence.bottlenecks.begin());
 }
+
+bool is_mostly_in_store(const LagEvidence& evidence) { return evidence.store_share >= 0.5; }
 
 // A turn is stuck if it accounts for most of the lag, or of the evidence's window. A long turn in a pool does
 // not matter to a partition that waits for something else.
 bool has_stuck_turn(const LagEvidence& evidence) {
   const bool matters =
       evidence.shard == LagEvidence::ShardState::moving || main_bottleneck(evidence) == Bottleneck::turns;
-  return matters && evidence.running &&
+  return matters && evidence.running && !is_mostly_in_store(evidence) &&
          evidence.running_ms >= std::min(evidence.lag_ms, evidence_window_ms) * 4 / 5;
 }
 
@@ -35,6 +39,11 @@ bool has_hot_entity(const LagEvidence& evidence) {
 }
 
 HealthIssue busy_cause(const LagEvidence& evidence) {
+  if (is_mostly_in_store(evidence)) {
+    return {.code = "slow_store",
+            .cause = fmt::format("{} spends {:.0f} % of its time reading the state store, at {} µs per read",
+                                 evidence.thread, evidence.store_share * 100, evidence.store_read_us)};
+  }
   if (has_hot_entity(evidence)) {
     return {.code = "hot_entity",
             .cause = fmt::format("{} takes {:.0f} % of the time of {}", evidence.hottest->name,
@@ -76,10 +85,16 @@ HealthIssue cause_of(Bottleneck bottleneck, const LagEvidence& evidence) {
       return {.code = "shard_moving", .cause = "its shard has had to be opened on this host"};
     case Bottleneck::broker:
       return {.code = "slow_broker", .cause = "its lane is waiting for the broker to deliver the records"};
+    case Bottleneck::store_reads:
+      return {.code = "slow_store", .cause = "its records are waiting for states from the state store"};
+    case Bottleneck::store_writes:
+      if (evidence.journal_delay_ms < long_wait_ms)
+        return {.code = "slow_store", .cause = evidence.thread + " is waiting for the state store's writes"};
+      [[fallthrough]];  // only committed data may be written
     case Bottleneck::journal:
       return {.code = "slow_journal",
               .cause = evidence.journal_delay_ms == 0
-                           ? "its records are waiting for the journal or the state store"
+                           ? "its records are waiting for the journal"
                            : "its records are waiting for the journal, whose oldest write has taken " +
                                  duration_text(evidence.journal_delay_ms)};
     case Bottleneck::sink:
@@ -114,6 +129,11 @@ HealthIssue main_cause(const LagEvidence& evidence) {
   using ShardState = LagEvidence::ShardState;
   if (evidence.shard == ShardState::unassigned)
     return {.code = "shard_unassigned", .cause = "its shard " + evidence.shard_detail};
+  if (evidence.store_wait_ms >= long_wait_ms) {
+    return {.code = "store_stuck",
+            .cause = fmt::format("{} has been waiting for one read of the state store for {}",
+                                 evidence.thread, duration_text(evidence.store_wait_ms))};
+  }
   if (has_stuck_turn(evidence)) {
     return {.code = "turn_stuck",
             .cause = fmt::format("a turn of {} has been running for {} on {}", evidence.running->name,
@@ -140,7 +160,8 @@ HealthIssue explain_lag(const LagEvidence& evidence) {
   issue.message = fmt::format("{} is {}{} late", evidence.partition,
                               evidence.is_lag_lower_bound ? "at least " : "", duration_text(evidence.lag_ms));
   issue.lag_ms = evidence.lag_ms;
-  const bool is_stopped = evidence.shard != LagEvidence::ShardState::settled || has_stuck_turn(evidence);
+  const bool is_stopped = evidence.shard != LagEvidence::ShardState::settled || has_stuck_turn(evidence) ||
+                          evidence.store_wait_ms >= long_wait_ms;
   if (!is_stopped) issue.catch_up_ms = catch_up_ms(evidence);
   return issue;
 }

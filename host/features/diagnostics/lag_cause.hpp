@@ -42,6 +42,11 @@ struct LagEvidence {
   double hottest_share = 0;  // of one thread's time
   double busy_share = 0;     // of all entities together
 
+  // The lane's blocking reads of the state store, as in TurnSampler::Profile.
+  double store_share = 0;
+  std::int64_t store_read_us = 0;
+  std::int64_t store_wait_ms = 0;
+
   std::int64_t journal_delay_ms = 0;  // the age of the lane's oldest uncommitted batch
   std::string fullest_output{};       // the topic with the most unacknowledged records of the lane, if known
 

@@ -191,6 +191,9 @@ void LagMonitor::add_lane_evidence(LagEvidence& evidence, const engine::OpenType
   evidence.thread = is_pooled ? "the thread pool of type " + type.name
                               : fmt::format("lane {} of {}", lane.value, options_.config->get()->node.name);
   evidence.busy_share = profile.busy;
+  evidence.store_share = profile.store_share;
+  evidence.store_read_us = profile.store_read_us;
+  evidence.store_wait_ms = profile.store_wait_ms;
   if (const auto running = std::ranges::find_if(profile.running, holds_up, &TurnSampler::RunningTurn::turn);
       running != profile.running.end()) {
     evidence.running = entity_of(running->turn);

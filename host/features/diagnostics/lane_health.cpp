@@ -32,7 +32,9 @@ void add_request_window_warning(const engine::OpenType& type, std::vector<manage
                     .type = type.name});
 }
 
-void add_row_warnings(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
+// `resident_bytes` is the memory of the host's rows and reminders that cannot be evicted.
+void add_row_warnings(const engine::OpenType& type, std::uint64_t resident_bytes,
+                      std::vector<management::HealthIssue>& issues) {
   for (const auto& counters : type.counters) {
     std::string cause = counters->large_states.text();
     if (cause.empty()) continue;
@@ -42,16 +44,16 @@ void add_row_warnings(const engine::OpenType& type, std::vector<management::Heal
                       .type = type.name});
     break;
   }
-  const std::uint64_t own_bytes = type.sum(&engine::TypeCounters::row_bytes);
+  const std::uint64_t own_bytes = type.sum(&engine::TypeCounters::resident_row_bytes);
   if (type.row_budget == nullptr || own_bytes == 0) return;
-  const std::uint64_t percent = type.row_budget->bytes_used.load() * 100 / type.row_budget->bytes_max;
+  const std::uint64_t percent = resident_bytes * 100 / type.row_budget->bytes_max;
   if (percent < full_rows_percent) return;
-  issues.push_back(
-      {.code = "row_memory_full",
-       .message = fmt::format("type {}: the memory for rows and reminders on this host is {} % full, "
-                              "and this type has {} of its {} KiB",
-                              type.name, percent, own_bytes / 1024, type.row_budget->bytes_max / 1024),
-       .type = type.name});
+  issues.push_back({.code = "row_memory_full",
+                    .message = fmt::format(
+                        "type {}: rows and reminders that cannot be evicted take {} % of their memory on "
+                        "this host, and this type has {} of its {} KiB",
+                        type.name, percent, own_bytes / 1024, type.row_budget->bytes_max / 1024),
+                    .type = type.name});
 }
 
 // Names one of the type's failing workers, or returns an empty string if there are none.
@@ -149,11 +151,25 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
          .type = type.name});
   }
   add_request_window_warning(type, issues);
-  add_row_warnings(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
     const auto turn = type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());
     if (turn.stuck) issues.push_back(engine::stuck_pool_issue(LaneIndex{thread}, turn));
   }
+}
+
+// The cause is empty unless the lane has waited for `warning_ms`. Failing writes have an issue of their own.
+management::HealthIssue store_wait_issue(const HostParts& host, LaneIndex index, std::int64_t warning_ms) {
+  const engine::Lane& lane = host.lanes.lane(index);
+  const std::int64_t since_ns = lane.turn_watch().store_since_ns();
+  const std::int64_t read_ms = since_ns == 0 ? 0 : (engine::steady_ns() - since_ns) / engine::ns_per_ms;
+  const auto write_ms =
+      static_cast<std::int64_t>(lane.counters().store_stuck != 0 ? 0 : lane.counters().store_stall_ms.load());
+  management::HealthIssue issue{.code = "store_stuck", .lane = index.value};
+  if (const std::int64_t waited_ms = std::max(read_ms, write_ms); warning_ms > 0 && waited_ms >= warning_ms) {
+    issue.cause = fmt::format("lane {} has been waiting for one {} of the state store for {}", index.value,
+                              read_ms > write_ms ? "read" : "write", management::duration_text(waited_ms));
+  }
+  return issue;
 }
 
 // A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
@@ -177,9 +193,12 @@ management::Check check_lanes(const HostParts& host, const engine::TurnWatchdog&
   for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
     const LaneIndex lane{index};
     const auto turn = watchdog.state(lane, engine::TurnWatchdog::Clock::now());
-    // A restart must not cut a shutdown short, which has its own time limit.
-    const bool is_hung = !is_shutting_down && std::chrono::duration<double>(turn.seconds) >= hung_after;
+    // A restart must not cut a shutdown short, which has its own time limit, and does not repair a disk.
+    const bool is_hung = !is_shutting_down && !turn.waits_for_store &&
+                         std::chrono::duration<double>(turn.seconds) >= hung_after;
     if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
+    if (!turn.stuck)
+      check.add(Severity::unready, store_wait_issue(host, lane, config->node.progress_warning_ms));
     check.add(Severity::unhealthy,
               {.code = "slow_receiver", .cause = host.lanes.lane(lane).counters().stalled_tells.text()});
   }
@@ -193,7 +212,13 @@ void add_lane_health(HostParts& host, const engine::TurnWatchdog& watchdog) {
   host.health.add_checks([&](HostHealth::Checks& checks) { checks.push_back(check_lanes(host, watchdog)); });
   host.health.add_warnings([&host](HostHealth::Issues& issues) {
     const auto config = host.config.get();
-    for (const auto& type : host.types.all()) add_type_warnings(*type, *config, issues);
+    const auto types = host.types.all();
+    std::uint64_t resident_bytes = 0;
+    for (const auto& type : types) resident_bytes += type->sum(&engine::TypeCounters::resident_row_bytes);
+    for (const auto& type : types) {
+      add_type_warnings(*type, *config, issues);
+      add_row_warnings(*type, resident_bytes, issues);
+    }
   });
 }
 

@@ -90,6 +90,7 @@ void add_type_statuses(const HostParts& host, management::Status& status) {
     one.expired_total = type->sum(&engine::TypeCounters::expired);
     one.rows = type->sum(&engine::TypeCounters::rows);
     one.row_memory_bytes = type->sum(&engine::TypeCounters::row_bytes);
+    one.memory_bytes = type->sum(&engine::TypeCounters::memory_bytes);
     one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
     one.blocking = blocking_status(*type);
     one.retrying_asks = retrying_asks_status(*type);
@@ -158,6 +159,9 @@ std::vector<management::LaneStatus> lane_status(const HostParts& host, const eng
     engine::TurnWatchdog::State turn = watchdog.state(LaneIndex{index}, engine::TurnWatchdog::Clock::now());
     lane.turn_seconds = turn.seconds;
     lane.stuck = std::move(turn.stuck);
+    const engine::TurnWatch& watch = host.lanes.lane(LaneIndex{index}).turn_watch();
+    lane.store_reads_total = watch.store_reads();
+    lane.store_read_seconds_total = static_cast<double>(watch.store_ns()) / nanoseconds_per_second;
     all.push_back(std::move(lane));
   }
   return all;

@@ -29,9 +29,14 @@ class TurnSampler {
     double busy = 0;                    // the average number of threads that were in a turn
     std::vector<EntityShare> entities;  // by descending share
     std::vector<RunningTurn> running;   // as of the last sample, oldest first
+    // The blocking reads of the state store, which only a lane makes.
+    double store_share = 0;          // of the thread's time, in or between turns
+    std::int64_t store_read_us = 0;  // the mean duration of those that have finished
+    std::int64_t store_wait_ms = 0;  // the age of the one that was under way at the last sample
   };
 
-  // The watches must outlive the sampler. Samples are retained for `window_ms`.
+  // The watches must outlive the sampler, and there must be at least one. Samples are retained for
+  // `window_ms`.
   TurnSampler(std::vector<const engine::TurnWatch*> watches, std::int64_t window_ms);
 
   void sample(std::int64_t now_ms);
@@ -41,12 +46,17 @@ class TurnSampler {
   struct Round {
     std::int64_t time_ms = 0;
     std::vector<Turn> turns{};
+    // These three are from the first thread's TurnWatch.
+    std::int64_t store_since_ns = 0;
+    std::int64_t store_ns = 0;
+    std::uint64_t store_reads = 0;
   };
 
   std::vector<const engine::TurnWatch*> watches_;
   std::int64_t window_ms_;
   std::vector<RunningTurn> running_;  // by thread; a turn's number is 0 while the thread has none
   std::deque<Round> rounds_;
+  std::int64_t store_wait_since_ms_ = 0;  // when the last round's read was first sampled
 };
 
 }  // namespace shoal::control

@@ -77,6 +77,8 @@ class Rates {
   TypeActivity type_activity(const TypeStatus& type) const {
     TypeActivity shown{.name = type.name, .module = type.module, .entities = type.entities};
     shown.parked = type.parked;
+    shown.memory_bytes = type.memory_bytes;
+    shown.disk_bytes = type.disk_bytes;
     const auto loaded = std::ranges::find(now_.modules, type.generation, &ModuleInfo::generation);
     if (loaded != now_.modules.end()) shown.version = loaded->version;
     for (const DeploymentStatus& deployment : now_.status.deployments) {

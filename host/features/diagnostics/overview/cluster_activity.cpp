@@ -51,6 +51,8 @@ void add_report(Overview& overview, const HostReport& report) {
     merge_named(overview.types, type, [&type](TypeActivity& sum) {
       sum.entities += type.entities;
       sum.parked += type.parked;
+      sum.memory_bytes += type.memory_bytes;
+      sum.disk_bytes += type.disk_bytes;
     });
   }
   for (const SinkActivity& sink : report.sinks)

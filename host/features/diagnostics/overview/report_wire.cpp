@@ -54,6 +54,9 @@ void wire_fields(Codec& codec, TypeActivity& type) {
   codec.number("share", type.share);
   codec.number("entities", type.entities);
   codec.number("parked", type.parked);
+  if (!codec.since(3)) return;
+  codec.number("memory_bytes", type.memory_bytes);
+  codec.number("disk_bytes", type.disk_bytes);
 }
 
 void wire_fields(Codec& codec, SinkActivity& sink) {
