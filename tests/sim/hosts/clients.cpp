@@ -1,8 +1,11 @@
 #include "tests/sim/hosts/clients.hpp"
 
+#include <algorithm>
 #include <array>
 #include <iterator>
 #include <utility>
+
+#include "tests/sim/lanes/diary_module.hpp"
 
 namespace shoal::sim::hosts {
 
@@ -185,6 +188,21 @@ void Clients::create_or_erase_board(std::size_t node) {
                          });
 }
 
+// These entities check their own rows. The oracle does not know their notes, which are above all of its own.
+void Clients::change_rows(std::size_t node) {
+  const std::string entity = type_names[1 + chance_.below(2)] + ("/e" + std::to_string(chance_.below(3)));
+  const std::string note = "note " + std::to_string(1'000'000 + chance_.below(1'000));
+  const std::array<std::string, 8> all = {
+      "erase", "", note, note, note + ";stop", note + ";fail", note + ";fail", "remind " + note.substr(5)};
+  const std::string& commands = all[chance_.below(all.size())];
+  hosts_.trace(node, "asks " + entity + ": " + commands);
+  hosts_.host(node)->put(
+      entity, commands, long_timeout_ms, [this, entity](const Result<engine::Reply>& reply) {
+        if (reply && std::ranges::count(numbers_of(reply.value().body), wrong_rows_note) > 0)
+          oracle_.breach(entity + " has wrong rows");
+      });
+}
+
 std::string Clients::disorder_of_replicas() {
   for (const std::size_t node : hosts_.serving()) {
     if (std::string found = hosts_.replicas().disorder(hosts_.host(node)->uid()); !found.empty())
@@ -199,6 +217,7 @@ void Clients::send_something() {
   const std::size_t node = nodes[chance_.below(nodes.size())];
   if (hosts_.pipelines() != nullptr) return send_pipeline(node);
   if (hosts_.plan().has_replicas && chance_.once_in(10)) return create_or_erase_board(node);
+  if (hosts_.plan().has_rows() && chance_.once_in(6)) return change_rows(node);
   const std::string entity = draw_entity(chance_.once_in(2) ? 0 : 1 + chance_.below(2));
   const std::string gated = gated_entity(chance_.below(shard_count));
   constexpr std::array endings = {";stop", ";passivate", ";slow;passivate"};

@@ -53,6 +53,7 @@ class Clients {
   void send_pipeline(std::size_t node);
   void check_pipelines(std::size_t node);
   void create_or_erase_board(std::size_t node);
+  void change_rows(std::size_t node);
   std::string disorder_of_replicas();
   void carry(std::size_t node, const std::string& entity);
   std::string sent_by(const std::string& entity, std::uint64_t carrier);

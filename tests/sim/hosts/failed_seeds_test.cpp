@@ -39,7 +39,7 @@ TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
 // In these a host forwards an ask and leaves: over a link that stays broken, and over a sound one.
 TEST(HostsWorld, EndsOnlyTheAsksThatAHostHasForwardedInVain) {
   for (const auto& [scenario, seed] : {std::pair(3UL, 3'814UL), std::pair(0UL, 2'600UL)}) {
-    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
+    const Outcome outcome = run(without_stores(random_runs()[scenario]), seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
 }
@@ -47,7 +47,7 @@ TEST(HostsWorld, EndsOnlyTheAsksThatAHostHasForwardedInVain) {
 // In these a host ends while its tells are on their way to one that is lost.
 TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
   for (const auto& [scenario, seed] : {std::pair(3UL, 522UL), std::pair(2UL, 1'368UL)}) {
-    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
+    const Outcome outcome = run(without_stores(random_runs()[scenario]), seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
 }
@@ -61,7 +61,7 @@ TEST(HostsWorld, IgnoresAnAcknowledgementOfTellsThatAreNotLogged) {
 // In these an entity takes a reply token at a former home, which then learns that it has lost its log.
 TEST(HostsWorld, RetriesAnAskWhoseTokenWasTakenByALostTurn) {
   for (const std::uint64_t seed : {87ULL, 97ULL, 147ULL}) {
-    const Outcome outcome = run(pipeline_runs()[1], seed, HostsBug::none);
+    const Outcome outcome = run(without_stores(pipeline_runs()[1]), seed, HostsBug::none);
     EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
   }
 }

@@ -4,9 +4,7 @@
 
 #include "host/engine/messages/hosts.hpp"
 #include "host/features/lane_parts.hpp"
-#include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
-#include "tests/modules/fixtures/test_modules.hpp"
 
 namespace shoal::sim::hosts {
 
@@ -16,60 +14,8 @@ using std::chrono::milliseconds;
 
 // A lane that sleeps has found nothing to do in its round before.
 constexpr std::uint32_t idle_rounds_to_sleep = 2;
-constexpr std::size_t replica_bytes_max = 1024 * 1024;
-
-struct LoadedModules {
-  LoadedModules() {
-    SHOAL_ASSERT(registry.load(tests::test_module("diary"), {}, {}).has_value());
-    SHOAL_ASSERT(registry.load(tests::test_module("script"), {}, {}).has_value());
-    SHOAL_ASSERT(registry.load(tests::test_module("ticker"), {}, {}).has_value());
-    SHOAL_ASSERT(registry.load(tests::test_module("mirror"), {}, {}).has_value());
-  }
-  tests::TestDirectory directory;
-  modules::Registry registry{modules::Registry::Options{
-      directory / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
-};
-
-const modules::Registry& loaded_modules() {
-  static const LoadedModules modules;
-  return modules.registry;
-}
-
-engine::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
-  engine::TypePolicy policy;
-  if (plan.is_paced)
-    policy.intervals = {50 * engine::ns_per_ms, 200 * engine::ns_per_ms, 1'000 * engine::ns_per_ms};
-  if (plan.has_replicas && type.name == type_names[2]) {
-    policy.replica_bytes_max = replica_bytes_max;
-    policy.source_count = 1;
-  }
-  if (type.name == mirror_type.name) policy.change_message = modules::message_number("changed");
-  policy.joins_by_timestamp = plan.workload == Workload::growth;
-  policy.requests.window_ms = pipelines::unlimited_ms;
-  if (const WorkerType* workers = find_worker_type(type.name)) {
-    policy.has_workers = true;
-    policy.durability = workers->durability;
-    policy.is_local = workers->is_local;
-    policy.failure.backoff_max_ms = policy.failure.backoff_min_ms;
-  } else if (type.find_message(modules::message_number("bye")) != nullptr) {
-    policy.stop_message = modules::message_number("bye");
-    policy.stop_timeout = milliseconds(200);
-  } else if (type.name != type_names[0]) {
-    policy.durability = type.name == type_names[1] ? engine::Durability::events : engine::Durability::state;
-  }
-  return policy;
-}
 
 }  // namespace
-
-Replacements::Types types_of(const Plan& plan) {
-  const modules::Registry& loaded = plan.has_pipelines() ? pipelines::stage_modules() : loaded_modules();
-  Replacements::Types types;
-  for (std::size_t type = 0; type < plan.type_count(); ++type)
-    types.push_back(loaded.find_type(type_names[type]));
-  for (const WorkerType& type : worker_types_of(plan)) types.push_back(loaded_modules().find_type(type.name));
-  return types;
-}
 
 void SharedState::trace(std::size_t node, const std::string& what) const {
   if (plan.trace != nullptr) *plan.trace << world.now_ms() << " node-" << node << " " << what << "\n";
@@ -114,7 +60,12 @@ Host::Host(SharedState& around, std::size_t node)
   if (around.plan.has_replicas) make_replicas();
   std::vector<std::unique_ptr<engine::Lane>> made;
   for (std::uint32_t index = 0; index < lanes_.size(); ++index) made.push_back(make_lane(index, hosts));
-  group_.emplace(std::move(made), std::bind_front(policy_of, around.plan), limits_);
+  const auto policy_with_budget = [&plan = around.plan, budget = budget_of_ten_rows()](const auto& type) {
+    engine::TypePolicy policy = policy_of(plan, type);
+    if (plan.is_large) policy.row_budget = budget;
+    return policy;
+  };
+  group_.emplace(std::move(made), policy_with_budget, limits_);
   group_->on_source_failed([this](const engine::SourcePlan& plan, const Error& why) {
     around_.oracle.breach("source " + plan.name + ": " + why.message);
   });
@@ -175,8 +126,14 @@ std::unique_ptr<engine::Lane> Host::make_lane(std::uint32_t index,
   options.replicas = replicas_ ? &*replicas_ : nullptr;
   options.on_shard = [this, index](const engine::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(around_.plan.handover_ms);
+  if (store_ != nullptr) shrink_memory(options);
   auto lane = engine::make_lane(std::move(options));
-  if (auto log = logs_.open(HostLogs::For::lane)) lane->use_log(std::move(log));
+  auto log = logs_.open(HostLogs::For::lane);
+  if (store_ != nullptr) {
+    log = std::make_unique<ResumeWatch>(std::move(log), *store_, around_.resumes);
+    lane->use_store(store_->connect());
+  }
+  if (log) lane->use_log(std::move(log));
   return lane;
 }
 
@@ -356,6 +313,7 @@ void Host::drain() {
       lane.put(std::exchange(lanes_[index].sink->reports, {}));
       if (!lane.ended()) lane.run_once();
     }
+    if (store_ != nullptr) store_->work();
   }
   if (!group_->ended()) around_.oracle.breach("a host that has left does not end: " + group_->unended());
 }
@@ -432,6 +390,7 @@ void Host::step_lane(std::uint32_t index) {
       });
   }
   if (now_ms() >= stalled_until_ms(Part::lane_logs) && logs_.work(index)) has_worked = true;
+  if (store_ != nullptr && store_->work()) has_worked = true;
   if (logs_.has_overtaken()) around_.oracle.breach("ordered commits: one has overtaken another of its shard");
   if (!state.sink->reports.empty()) {
     if (around_.chance.once_in(2)) lane.put(std::exchange(state.sink->reports, {}));

@@ -21,17 +21,16 @@
 #include "host/engine/replicas/replica_board.hpp"
 #include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
+#include "tests/sim/hosts/host_types.hpp"
 #include "tests/sim/hosts/replica_oracle.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
 #include "tests/sim/hosts/worker_oracle.hpp"
+#include "tests/sim/lanes/resume_watch.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 #include "tests/sim/pipelines/replacements.hpp"
 #include "tests/sim/world.hpp"
 
 namespace shoal::sim::hosts {
-
-// The types of a run, as their modules give them. The types with workers come last.
-Replacements::Types types_of(const Plan& plan);
 
 // What the hosts of a run share. It outlives them.
 struct SharedState {
@@ -48,7 +47,10 @@ struct SharedState {
   Replacements* replacements = nullptr;       // where the plan has them
   WorkerOracle workers{oracle};
   ReplicaOracle replicas{oracle};
-  std::set<engine::ShardKey> opened_shards{};  // on any host
+  std::set<engine::ShardKey> opened_shards{};     // on any host
+  std::map<std::size_t, MachineStates> stores{};  // by node; empty unless the plan is large
+  std::set<std::size_t> failing_stores{};         // the nodes on which the next call of the store fails
+  ResumeWatch::Shared resumes{[this](const std::string& what) { oracle.breach(what); }};
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -129,6 +131,7 @@ class Host {
   const std::size_t node_;
   const Uid uid_;
   HostLogs logs_;
+  MachineStates* store_ = around_.plan.is_large ? &around_.stores.at(node_) : nullptr;
   engine::ActiveLimits limits_;
   std::vector<LaneState> lanes_;
   std::optional<engine::ReplicaBoard> replicas_;

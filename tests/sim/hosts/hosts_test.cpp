@@ -34,13 +34,17 @@ TEST_P(HostsTest, Holds) {
     all.lost += one.lost;
     all.lane_changes += one.lane_changes;
     all.replacements += one.replacements;
+    all.coverage += one.coverage;
     all.was_blocked = all.was_blocked || one.was_blocked;
   }
   std::cout << seeds << " seeds, " << all.messages << " messages, " << all.answers << " answers, " << all.lost
-            << " lost, " << all.lane_changes << " changes of lane\n";
+            << " lost, " << all.lane_changes << " changes of lane, " << all.coverage << "\n";
   EXPECT_GT(all.answers, 0U);
   EXPECT_GE(all.replacements, scenario.replaces_module ? seeds : 0);
   if (is_sampled()) return;
+  if (std::string_view(scenario.name) == "faults") {
+    EXPECT_TRUE(all.coverage.is_complete());
+  }
   if (scenario.workload == Workload::floods) {
     EXPECT_TRUE(all.was_blocked);
   } else if (scenario.nodes == 0) {

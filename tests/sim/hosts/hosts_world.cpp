@@ -67,6 +67,10 @@ HostsWorld::HostsWorld(const Plan& plan)
               [this](Uid from, Uid to) { return way(from, to); }},
       signatures_(plan.nodes),
       hosts_(plan.nodes) {
+  for (std::size_t node = 0; node < plan.nodes && plan.is_large; ++node) {
+    const auto fails = [this, node](std::uint64_t) { return around_.failing_stores.erase(node) > 0; };
+    around_.stores.try_emplace(node, MachineStates::Options{plan.seed + node, fails});
+  }
   if (plan.replaces_module)
     around_.replacements = &replacements_.emplace(types_of(plan), chance_, tests::BuildBug::none);
   if (!plan.has_pipelines()) return;
@@ -272,6 +276,7 @@ void HostsWorld::crash(std::size_t node) {
   oracle_.has_forgotten(uid);
   world_.crash(node);
   remove(node);
+  if (plan_.is_large && chance_.once_in(4)) around_.stores.at(node).power_failure();
   for (auto& [to, ways] : ways_) {
     if (const auto outgoing = ways.find(uid); outgoing != ways.end())
       outgoing->second->keep_only(chance_.below(4));
@@ -305,6 +310,7 @@ void HostsWorld::break_way(std::size_t from, std::size_t to, std::int64_t length
 void HostsWorld::heal() {
   world_.heal();
   delays_ms_.clear();
+  around_.failing_stores.clear();
   for (std::size_t from = 0; from < hosts_.size(); ++from) {
     if (hosts_[from]) hosts_[from]->logs().heal();
     for (std::size_t to = 0; to < hosts_.size(); ++to) world_.slow(from, to, 0);
@@ -421,6 +427,12 @@ void HostsWorld::check_workers() {
       around_.workers.check_window(worker, homes);
     }
   }
+}
+
+StoreCoverage HostsWorld::coverage() const {
+  StoreCoverage coverage = around_.resumes.coverage;
+  for (const auto& [node, store] : around_.stores) coverage.row_hits += store.row_hits();
+  return coverage;
 }
 
 std::uint64_t HostsWorld::dead_letters() const {

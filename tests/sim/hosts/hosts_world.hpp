@@ -45,6 +45,7 @@ class HostsWorld final : private Program {
   // Grows whenever a host has another table, or a shard has another phase.
   std::uint64_t changes() const { return changes_; }
   std::uint64_t lane_changes() const { return around_.lane_changes; }
+  StoreCoverage coverage() const;
 
   void run_for(std::int64_t length_ms);
   void leave(std::size_t node);
@@ -54,6 +55,7 @@ class HostsWorld final : private Program {
   // Frames of the channel `user` take up to so much longer; its connection is broken for so long.
   void delay_way(std::size_t from, std::size_t to, std::int64_t more_ms) { delays_ms_[{from, to}] = more_ms; }
   void break_way(std::size_t from, std::size_t to, std::int64_t length_ms);
+  void fail_store(std::size_t node) { around_.failing_stores.insert(node); }
   // No link is cut or slow any more, and no write fails.
   void heal();
 

@@ -36,6 +36,7 @@ struct Plan {
   // Without a journal there is only the first type.
   std::size_t type_count() const { return log == LogKind::none ? 1 : type_names.size(); }
   bool has_pipelines() const { return workload != Workload::messages; }
+  bool has_rows() const { return is_large && !has_pipelines() && !has_replicas; }
 
   std::uint64_t seed = 1;
   std::size_t nodes = 3;
@@ -47,6 +48,7 @@ struct Plan {
   bool has_workers = false;    // the hosts also run the `worker_types`; requires a journal
   bool has_replicas = false;   // "board" is replicated, and the other types read it; requires workers
   bool has_fragments = false;  // most turns span several log records
+  bool is_large = false;       // the nodes have state stores, and the state is larger than memory
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   std::int64_t handover_ms = handover_timeout_ms;
   bool warms_up = true;

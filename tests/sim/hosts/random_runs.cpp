@@ -139,6 +139,7 @@ class Episodes {
       case 7:
         return hosts_.break_way(node, other, draw(8'000));
       case 8:
+        if (hosts_.plan().is_large && draw(2) == 0) return hosts_.fail_store(node);
         return hosts_.host(node)->logs().fail_a_write();
       default:
         stall(node, 10'000);

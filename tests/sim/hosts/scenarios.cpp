@@ -23,6 +23,8 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.handover_ms = scenario.handover_ms;
   plan.warms_up = scenario.warms_up && (scenario.nodes != 0 || seed / 3 % 2 == 1);
   if (scenario.nodes == 0 && plan.warms_up) plan.standbys = static_cast<std::uint8_t>((seed + 2) % 3);
+  plan.is_large = scenario.has_stores && scenario.nodes == 0 && scenario.has_journal &&
+                  bug == HostsBug::none && seed / 2 % 2 == 1;
   plan.bug = bug;
   plan.trace = trace;
   HostsWorld hosts(plan);
@@ -38,7 +40,8 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
           oracle.lost(),
           hosts.lane_changes(),
           hosts.was_blocked(),
-          hosts.replacements()};
+          hosts.replacements(),
+          hosts.coverage()};
 }
 
 bool begin_with(std::size_t nodes, HostsWorld& hosts, Clients& clients) {

@@ -23,7 +23,13 @@ struct Scenario {
   bool has_replicas = false;
   bool warms_up = true;  // a random run does so for half of the seeds
   bool has_fragments = false;
+  bool has_stores = true;  // a random run with a journal has them for half of the seeds
 };
+
+inline Scenario without_stores(Scenario scenario) {
+  scenario.has_stores = false;
+  return scenario;
+}
 
 inline Scenario without_warm_ups(Scenario scenario) {
   scenario.warms_up = false;
@@ -48,6 +54,7 @@ struct Outcome {
   std::uint64_t lane_changes = 0;
   bool was_blocked = false;
   std::uint64_t replacements = 0;  // that have ended
+  StoreCoverage coverage{};
 };
 
 // Every other seed has Kafka logs. `trace` gets what happens.

@@ -7,7 +7,7 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
                    memory_transaction_client.cpp memory_transactions.cpp
                    crashes/crash_world.cpp crashes/crash_world_test.cpp
                    moves/moves_test.cpp moves/moves_world.cpp
-                   spoiled_log.cpp
+                   resume_watch.cpp spoiled_log.cpp
            ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim shoal_transactions)
 
@@ -26,14 +26,14 @@ shoal_test(sim_forwarding LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_rows LABEL sim COMPUTES PRECOMPILED lane_tests
-           SOURCES rows_world_test.cpp
+           SOURCES machine_states.cpp rows_world_test.cpp
            LINKS shoal_backup_core shoal_lanes)
 
 shoal_test(sim_event_time LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES ../hosts/host_logs.cpp ../hosts/sections.cpp event_time/time_bugs.cpp
                    event_time/time_host.cpp event_time/time_plan.cpp event_time/time_reset.cpp
                    event_time/time_world.cpp event_time/time_world_test.cpp event_time/window_type.cpp
-                   memory_topics.cpp
+                   machine_states.cpp memory_topics.cpp resume_watch.cpp
            ONCE event_time/time_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes)
 if(NOT SHOAL_SANITIZER)

@@ -40,7 +40,22 @@ const char* name_of(LaneBug bug) {
                                 "reads_ahead_uncommitted",
                                 "reads_ahead_voided",
                                 "reads_ahead_no_erasures",
-                                "drops_held_records"};
+                                "drops_held_records",
+                                "evicts_without_holes",
+                                "closes_holes_early",
+                                "keeps_deleted_rows",
+                                "deletes_after_puts",
+                                "loses_rewritten_rows",
+                                "keeps_erased_entity_rows",
+                                "hides_failed_reads",
+                                "stores_uncommitted_rows",
+                                "marks_before_rows",
+                                "checkpoints_stored_rows",
+                                "deletes_log_at_light",
+                                "recovers_cold_from_light",
+                                "ignores_resume_point",
+                                "hides_stored_alarms",
+                                "keeps_fired_alarms"};
   return names[static_cast<std::size_t>(bug)];
 }
 

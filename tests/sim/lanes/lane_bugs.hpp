@@ -43,7 +43,22 @@ enum class LaneBug : std::uint8_t {
   reads_ahead_uncommitted,     // a reader gets a record as soon as its owner has appended it
   reads_ahead_voided,          // a reader keeps a record of an epoch that the next claim has ended before it
   reads_ahead_no_erasures,     // a reader misses erasures
-  drops_held_records,  // the rest of a batch is not fetched again after the circuit breaker has opened
+  drops_held_records,        // the rest of a batch is not fetched again after the circuit breaker has opened
+  evicts_without_holes,      // a scan finds no evicted row
+  closes_holes_early,        // a scan that stops at its limit claims to have reached the end
+  keeps_deleted_rows,        // a deleted row is read from the store again
+  deletes_after_puts,        // a row that is deleted and put again within one write stays deleted
+  loses_rewritten_rows,      // a stored row that has changed is evicted without a write
+  keeps_erased_entity_rows,  // the rows of a large erased entity pass to its successor
+  hides_failed_reads,        // a failed read counts as a missing row
+  stores_uncommitted_rows,   // a row is in the store before its record is committed
+  marks_before_rows,         // a power failure loses rows that the mark covers
+  checkpoints_stored_rows,   // a checkpoint has stored values instead of those in memory
+  deletes_log_at_light,      // the log takes a light checkpoint for a full one
+  recovers_cold_from_light,  // a recovery without a store starts at a light checkpoint
+  ignores_resume_point,      // a recovery or a reload reads the whole log
+  hides_stored_alarms,       // an evicted alarm neither holds the watermark nor fires
+  keeps_fired_alarms,        // an alarm that has fired stays in the store and in its index
 };
 
 inline constexpr std::array all_lane_bugs = {

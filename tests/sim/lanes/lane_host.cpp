@@ -145,7 +145,7 @@ void LaneWorld::Host::run_log_fiber() {
       journal::FileLaneLog& log = log_->file();
       while (!is_dead_ && !has_lane_ended_) {
         if (!log.work()) log.idle();
-        if (store_ != nullptr && world_.chance_.once_in(2)) store_->work();
+        if (world_.plan_.has_store && world_.chance_.once_in(2)) world_.stores_[directory_]->work();
         log_fiber_.stop();
       }
     }
@@ -221,14 +221,17 @@ void LaneWorld::Host::make_lane() {
   if (plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   if (plan.cuts_replays) options.replay_slice = {};
   if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
+  if (plan.is_large) shrink_memory(options);
+  if (plan.is_large) row_budget_ = budget_of_ten_rows();
   options.clock = {read_steady, read_wall, wait, this, read_boot};
   lane_ = engine::make_lane(std::move(options));
   log_ = opened_.get();
-  lane_->use_log(std::move(opened_));
-  if (world_.plan_.has_store) {
-    auto store = std::make_unique<journal::StoreQueue>(*world_.stores_[directory_], [] {});
-    store_ = store.get();
-    lane_->use_store(std::move(store));
+  if (plan.has_store) {
+    MachineStates& store = *world_.stores_[directory_];
+    lane_->use_log(std::make_unique<ResumeWatch>(std::move(opened_), store, world_.resumes_));
+    lane_->use_store(store.connect());
+  } else {
+    lane_->use_log(std::move(opened_));
   }
   lane_->connect({lane_.get()});
   open_types();
@@ -260,6 +263,7 @@ void LaneWorld::Host::open_types() {
     if (world_.plan_.has_retried_turns) plan.policy.failure = {.backoff_min_ms = 2, .backoff_max_ms = 20};
     plan.policy.requests.window_ms = pipelines::unlimited_ms;
     plan.policy.breaker = {.rejections_max = world_.plan_.rejections_max, .probe_interval_ms = 100};
+    plan.policy.row_budget = row_budget_;
     plan.counters = world_.type_counters_;
     if (const std::int64_t idle_ms = world_.plan_.passivate_after_ms; idle_ms > 0)
       plan.policy.passivate_after = std::chrono::milliseconds(idle_ms);

@@ -19,7 +19,6 @@
 
 #include "host/engine/lane.hpp"
 #include "host/features/repair/lane/edit_run.hpp"
-#include "journal/store/store_queue.hpp"
 #include "tests/sim/journal/fiber.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/lanes/lane_world.hpp"
@@ -138,7 +137,7 @@ class LaneWorld::Host {
   std::optional<MemoryTransactionClient> transactions_;
   std::unique_ptr<SpoiledLog> opened_;
   SpoiledLog* log_ = nullptr;                                   // the lane's
-  journal::StoreQueue* store_ = nullptr;                        // the lane's; null: there is none
+  std::shared_ptr<engine::RowBudget> row_budget_;               // null for no limit
   std::vector<std::shared_ptr<engine::TypeRollout>> rollouts_;  // by type
   std::unique_ptr<engine::Lane> lane_;
   Fiber lane_fiber_;

@@ -108,9 +108,10 @@ void LaneOracle::check_end(const std::map<std::string, Numbers>& last) {
     }
   }
   for (const auto& [number, note] : notes_) {
-    if (expects_tells_ && note.told_by && has(last.at(notes_.at(*note.told_by).entity), *note.told_by) &&
-        !has(last.at(note.entity), number))
-      breach("tell " + std::to_string(number) + " to " + note.entity + " is lost");
+    if ((expects_tells_ || note.is_reminder) && note.told_by &&
+        has(last.at(notes_.at(*note.told_by).entity), *note.told_by) && !has(last.at(note.entity), number))
+      breach((note.is_reminder ? "reminder " : "tell ") + std::to_string(number) + " to " + note.entity +
+             " is lost");
     if (note.is_refused && !refused_.contains(number))
       breach("the dead letter of record " + std::to_string(number) + " never came");
   }

@@ -27,6 +27,7 @@ class LaneOracle {
     bool fails = false;                      // its turn does
     bool is_refused = false;                 // its record is, whether it is noted or not
     bool is_late = false;                    // of a record's second turn: others may have come before
+    bool is_reminder = false;                // the turn of `told_by` has set it
     std::optional<std::uint64_t> told_by{};  // the number whose turn told it to this entity
     std::optional<std::pair<MemoryTopics::PartitionKey, std::uint64_t>> record{};  // a topic, its generation
   };

@@ -35,6 +35,7 @@ struct LanePlan {
   bool has_crashes = false;
   bool has_power_failures = false;
   bool has_disk_errors = false;
+  bool has_store_errors = false;   // the state store fails, even if the disk does not
   bool has_frozen_clocks = false;  // hosts are suspended: their steady clocks stand
   bool has_failing_turns = false;
   bool has_retried_turns = false;  // handlers throw Retry, before or after they have changed the entity
@@ -67,8 +68,9 @@ struct LanePlan {
   std::uint32_t active_max = 0;         // of a type, in all shards; 0: any number
   std::int64_t passivate_after_ms = 0;  // 0: entities stay in memory
   bool has_store = false;               // states of those that leave it are in a state store
-  bool has_erasures = false;            // further entities are erased and created again
-  bool is_exactly_once = false;         // emits and dead letters are sent in transactions
+  bool is_large = false;  // entities have rows and reminders, which do not fit into memory; requires a store
+  bool has_erasures = false;     // further entities are erased and created again
+  bool is_exactly_once = false;  // emits and dead letters are sent in transactions
   bool replaces_module = false;
   std::uint32_t standbys = 0;  // further hosts that read ahead; they are the next to take the shards
   tests::BuildBug build_bug = tests::BuildBug::none;

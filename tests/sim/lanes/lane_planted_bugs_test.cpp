@@ -47,6 +47,23 @@ void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee,
   FAIL() << name_of(bug) << " was not caught";
 }
 
+class BugInLargeState : public testing::TestWithParam<LaneBug> {};
+
+TEST_P(BugInLargeState, IsCaught) {
+  const bool reads_too_much = GetParam() == LaneBug::ignores_resume_point;
+  expect_caught_in_pipelines(GetParam(), reads_too_much ? "before the mark" : "", run_lane_large_state);
+}
+
+INSTANTIATE_TEST_SUITE_P(Planted, BugInLargeState,
+                         testing::Values(LaneBug::evicts_without_holes, LaneBug::closes_holes_early,
+                                         LaneBug::keeps_deleted_rows, LaneBug::deletes_after_puts,
+                                         LaneBug::loses_rewritten_rows, LaneBug::keeps_erased_entity_rows,
+                                         LaneBug::hides_failed_reads, LaneBug::stores_uncommitted_rows,
+                                         LaneBug::marks_before_rows, LaneBug::checkpoints_stored_rows,
+                                         LaneBug::deletes_log_at_light, LaneBug::recovers_cold_from_light,
+                                         LaneBug::ignores_resume_point),
+                         [](const auto& each) { return std::string(name_of(each.param)); });
+
 void expect_caught_in_replacements(LaneBug bug, tests::BuildBug build_bug) {
   for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
     const LaneRun run = run_lane_replacements(seed, bug, build_bug);

@@ -3,11 +3,9 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstdlib>
 
-#include "host/modules/registry.hpp"
-#include "shoal/base/assert.hpp"
-#include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/sampling.hpp"
 #include "tests/sim/seeds.hpp"
 
@@ -40,28 +38,16 @@ void let_hosts_live(LanePlan& plan) {
   plan.calm = 1;
 }
 
-struct DiaryModule {
-  DiaryModule() {
-    const auto loaded = registry.load(tests::test_module("diary"), {}, {});
-    SHOAL_ASSERT(loaded.has_value());
-    for (const char* name : lane_types) types.push_back(registry.find_type(name));
-  }
-
-  tests::TestDirectory directory;
-  modules::Registry registry{modules::Registry::Options{
-      directory / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
-  LaneTypes types;
-};
-
 }  // namespace
 
 std::uint64_t lane_seeds_of_a_run() { return seed_count({.regular = 1'000, .sampled = 20}); }
 
 std::uint64_t lane_seeds_to_replay() { return is_sampled() ? 3 : 30; }
 
-const LaneTypes& diary_types() {
-  static const DiaryModule module;
-  return module.types;
+LaneTypes diary_types(const modules::Registry& module) {
+  LaneTypes types;
+  for (const char* name : lane_types) types.push_back(module.find_type(name));
+  return types;
 }
 
 std::optional<std::uint64_t> lane_seed_to_trace() {
@@ -169,10 +155,13 @@ LaneTypes stage_types() {
   return types;
 }
 
-LaneRun run(const LanePlan& plan, std::uint64_t seed) {
+// In half of the runs with a store, the state is larger than memory.
+LaneRun run(LanePlan plan, std::uint64_t seed) {
+  plan.is_large = plan.is_large || (plan.has_store && std::popcount(seed) % 2 == 0);
   spdlog::set_level(plan.trace == nullptr ? spdlog::level::off : spdlog::level::info);
   SeededChance chance(seed);
-  const LaneTypes types = plan.has_pipelines ? stage_types() : diary_types();
+  const LaneTypes types =
+      plan.has_pipelines ? stage_types() : diary_types(plan.is_large ? diary_with_rows() : plain_diary());
   LaneWorld world(plan, types, chance, seed);
   return world.run();
 }
@@ -327,6 +316,27 @@ LaneRun run_lane_fragments(std::uint64_t seed, LaneBug bug, std::ostream* trace)
   plan.is_exactly_once = seed % 7 == 3;
   plan.has_erasures = seed % 7 == 5;
   plan.starts_max += 8;
+  plan.bug = bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
+LaneRun run_lane_large_state(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan;
+  plan.is_large = plan.has_store = plan.has_erasures = plan.has_crashes = plan.has_failing_turns = true;
+  plan.hosts = seed % 4 == 0 ? 2 : 1;
+  plan.standbys = seed % 2;
+  plan.has_power_failures = seed % 3 == 0;
+  plan.has_store_errors = seed % 5 == 0;
+  plan.closes_shards = seed % 7 == 1;
+  plan.replaces_module = seed % 7 == 3;
+  plan.has_retried_turns = seed % 7 == 5;
+  plan.cuts_replays = seed % 11 == 6;
+  plan.active_max = seed % 8 == 3 ? 2 : 0;
+  plan.passivate_after_ms = seed % 8 < 4 ? 0 : 40;
+  plan.checkpoint_bytes = seed % 3 == 1 ? 2'000 : 20'000;
+  plan.calm = 2 + seed / 4 % 3;
+  plan.steps = 5'000;
   plan.bug = bug;
   plan.trace = trace;
   return run(plan, seed);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <ostream>
 
+#include "tests/sim/lanes/diary_module.hpp"
 #include "tests/sim/lanes/lane_world.hpp"
 
 namespace shoal::sim {
@@ -14,8 +15,7 @@ inline constexpr std::uint64_t lane_seeds_of_a_bug = 4'000;
 std::uint64_t lane_seeds_of_a_run();
 std::uint64_t lane_seeds_to_replay();
 
-// The types of the module "diary", loaded once.
-const LaneTypes& diary_types();
+LaneTypes diary_types(const modules::Registry& module = plain_diary());
 // `trace` gets what happens.
 LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // The same plan without the bug it was made for.
@@ -47,6 +47,8 @@ LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug b
 LaneRun run_lane_standbys(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Most turns and checkpoints span several log records. Every other seed has standbys.
 LaneRun run_lane_fragments(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// State is larger than memory, and hosts live long enough to restart from their stores.
+LaneRun run_lane_large_state(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

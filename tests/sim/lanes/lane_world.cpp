@@ -14,6 +14,7 @@ namespace {
 constexpr std::int64_t us = 1'000;
 constexpr std::uint64_t waiting_max = 24;
 constexpr std::uint64_t told_from = 1'000'000;  // numbers that entities tell each other
+constexpr std::uint64_t reminded_from = 2 * told_from;
 constexpr std::string_view refused = "refused_by_turn: ";
 
 std::string entity_of(std::uint32_t type, const std::string& id) {
@@ -189,8 +190,10 @@ std::unique_ptr<LaneWorld::Host> LaneWorld::make_host() {
   const auto is_taken = [&](const Host* host) { return host->directory() == directory; };
   while (std::ranges::any_of(hosts_and_standbys(), is_taken)) ++directory;
   if (directory == stores_.size()) {
-    stores_.push_back(std::make_unique<MachineStates>(
-        [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }, plan_.bug));
+    const auto fails = [this](std::uint64_t rarity) {
+      return (plan_.has_disk_errors || plan_.has_store_errors) && !is_quiet_ && chance_.once_in(40 * rarity);
+    };
+    stores_.push_back(std::make_unique<MachineStates>(MachineStates::Options{hash_, fails, plan_.bug}));
   }
   // The best chance for a stale read: the former owner is suspended for as long as the takeover lasts.
   if (plan_.has_frozen_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
@@ -237,8 +240,7 @@ void LaneWorld::power_failure() {
   auto left = std::make_unique<MemoryDisk>(disk_->after_power_failure(
       MemoryDisk::Unsynced::is_drawn, [this](std::uint64_t below) { return chance_.below(below); }));
   disk_ = std::move(left);
-  for (const auto& store : stores_)
-    store->power_failure([this](std::uint64_t below) { return chance_.below(below); });
+  for (const auto& store : stores_) store->power_failure();
   disk_->set_hook([this](const DiskCall& call) { return called(call); });
 }
 
@@ -283,6 +285,11 @@ std::string LaneWorld::draw_commands(LaneOracle::Note& note, std::uint64_t numbe
     told_note.entity = entity_of(type, id);
     told_note.told_by = number;
     oracle_.will_note(told, std::move(told_note));
+  }
+  if (plan_.is_large && chance_.once_in(4)) {
+    commands += ";remind " + std::to_string(reminded_from + number);
+    oracle_.will_note(reminded_from + number,
+                      {.entity = note.entity, .is_reminder = true, .told_by = number});
   }
   if (!plan_.has_retried_turns || chance_.once_in(2)) return commands;
   if (plan_.bug == LaneBug::overtakes_retries) return "overtaken;" + commands;
@@ -419,6 +426,7 @@ LaneRun LaneWorld::run() {
   if (oracle_.breaches().empty()) end_in_quiet();
   kill_all();
   const std::uint64_t answers = pipelines_ ? pipelines_->answers() : oracle_.answers();
+  for (const auto& store : stores_) resumes_.coverage.row_hits += store->row_hits();
   return {oracle_.breaches(),
           hash_,
           answers,
@@ -432,7 +440,8 @@ LaneRun LaneWorld::run() {
           skips_,
           stalls_,
           type_counters_->breaker_trips,
-          fragmented_.torn};
+          fragmented_.torn,
+          resumes_.coverage};
 }
 
 }  // namespace shoal::sim

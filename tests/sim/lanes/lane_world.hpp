@@ -26,6 +26,7 @@
 #include "tests/sim/lanes/machine_states.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/sim/lanes/memory_transactions.hpp"
+#include "tests/sim/lanes/resume_watch.hpp"
 #include "tests/sim/lanes/spoiled_log.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 #include "tests/sim/pipelines/replacements.hpp"
@@ -47,6 +48,7 @@ struct LaneRun {
   std::uint64_t stalls = 0;     // how often a shard has reached its limit of stalled outputs
   std::uint64_t breaker_trips = 0;
   std::uint64_t torn = 0;  // recoveries whose log has ended inside a record
+  StoreCoverage coverage{};
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
@@ -139,6 +141,7 @@ class LaneWorld {
   VoidRecords void_records_;
   ReadAheadRecords read_ahead_;
   FragmentedRecords fragmented_;
+  ResumeWatch::Shared resumes_{[this](const std::string& what) { oracle_.breach(what); }, plan_.bug};
   journal::LogMemory memory_;                                  // never lags, and must still admit every claim
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were
   std::unique_ptr<MemoryDisk> disk_;

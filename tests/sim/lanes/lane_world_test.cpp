@@ -245,6 +245,22 @@ TEST(LaneWorld, HoldsWhenTurnsSpanSeveralRecords) {
   EXPECT_GT(torn, seeds / 10);
 }
 
+TEST(LaneWorld, HoldsWhenStateIsLargerThanMemory) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_large_state(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  StoreCoverage coverage;
+  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 60, .sampled = 12}))) {
+    const LaneRun run = run_lane_large_state(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    coverage += run.coverage;
+  }
+  std::cout << coverage << "\n";
+  EXPECT_TRUE(coverage.is_complete());
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

@@ -1,12 +1,15 @@
 // Goal: a shard's rows equal a std::map through failed turns, erasures and checkpoints: in the owner, in a
 // standby after each log record, in a recovery from each checkpoint, and in an export. Method: random turns
 // on the production ShardJournal, by seed; then the same with planted bugs, which the oracle has to catch.
+// In half of the seeds, the rows do not fit into memory, and recoveries also start at light checkpoints.
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
 #include <utility>
@@ -15,6 +18,9 @@
 #include "host/engine/shard_log/shard_journal.hpp"
 #include "host/engine/turns/turn_effects.hpp"
 #include "host/features/backup/erasures.hpp"
+#include "tests/sim/lanes/large_state.hpp"
+#include "tests/sim/lanes/machine_states.hpp"
+#include "tests/sim/seeds.hpp"
 #include "tests/unit/host/engine/shard_log/journal_fakes.hpp"
 
 namespace shoal::engine::journal_parts_test {
@@ -42,9 +48,57 @@ Oracle content_of(Rows& rows, const std::vector<std::string>& entities) {
   return content;
 }
 
+// Plays the lane's part in writing a journal's rows to a state store, one step at a time.
+class StoredRows {
+ public:
+  explicit StoredRows(std::uint64_t seed) : store_({seed}) {}
+
+  void open(ShardJournal& journal) { journal.store().open(*queue_, {}, watch_); }
+  bool is_idle() const { return step_ == Step::collect; }
+  void step(ShardJournal& journal) {
+    RowWriteBack& write_back = journal.rows().write_back();
+    if (step_ == Step::collect) {
+      write_back.collect(journal.rows().bytes() > budget_->bytes_max ? 0.6 : 0, rows_);
+      counts_.clear();
+      write_back.stored().save(RowTable::rows, counts_);
+    } else if (step_ == Step::write) {
+      mark.row_counts = counts_;
+      EXPECT_TRUE(store_.write({}, {.rows = std::exchange(rows_, {})}, mark));
+    } else {
+      write_back.written();
+    }
+    step_ = static_cast<Step>((static_cast<int>(step_) + 1) % 3);
+  }
+  std::uint64_t row_hits() const { return store_.row_hits(); }
+
+  journal::StoreMark mark;
+
+ private:
+  enum class Step : std::uint8_t { collect, write, confirm };
+
+  sim::MachineStates store_;
+  std::unique_ptr<journal::LaneStore> queue_ = store_.connect();
+  std::shared_ptr<RowBudget> budget_ = sim::budget_of_ten_rows();
+  TurnWatch watch_;
+  Step step_ = Step::collect;
+  std::vector<journal::RowWrite> rows_;
+  std::vector<journal::RowCount> counts_;
+};
+
 class RowsWorld final : public WithFakeLane {
  public:
-  RowsWorld(std::uint32_t seed, RowBug bug) : random_(seed), bug_(bug), takes_events_(seed % 2 == 0) {}
+  RowsWorld(std::uint64_t seed, RowBug bug)
+      : random_(seed),
+        bug_(bug),
+        takes_events_(seed % 2 == 0),
+        is_large_(seed % 4 >= 2),
+        owner_store_(seed),
+        standby_store_(seed) {
+    owner_store_.open(*owner_);
+    standby_store_.open(*standby_);
+  }
+
+  sim::StoreCoverage coverage;
 
   // Returns the first breach, or an empty string.
   std::string run() {
@@ -53,9 +107,12 @@ class RowsWorld final : public WithFakeLane {
     owner_->recovered();
     for (int step = 0; step < 400 && breach_.empty(); ++step) {
       const std::size_t choice = pick(100);
-      if (choice < 85) {
+      if (is_large_) write_back();
+      if (choice == 0 && is_large_) {
+        fill(entities_[pick(entities_.size())]);
+      } else if (choice < 85) {
         run_turn(entities_[pick(entities_.size())]);
-      } else if (choice < 86) {
+      } else if (choice < (is_large_ ? 88 : 86)) {
         erase(entities_[pick(entities_.size())]);
       } else if (choice < 93) {
         owner_->append_progress();
@@ -69,6 +126,9 @@ class RowsWorld final : public WithFakeLane {
     follow();
     expect(*standby_, oracle_, "standby");
     check_export();
+    check_count(*owner_, owner_store_);
+    check_count(*standby_, standby_store_);
+    coverage.row_hits = owner_store_.row_hits();
     return breach_;
   }
 
@@ -85,23 +145,43 @@ class RowsWorld final : public WithFakeLane {
                                                                 .outputs = &outputs_,
                                                                 .tell_times = {}});
   }
+  // Reading all rows would leave no hole, so a large run mostly tries one seek.
   void expect(ShardJournal& journal, const Oracle& oracle, const char* who) {
-    if (breach_.empty() && content_of(journal.rows(), entities_) != oracle) breach_ = who;
+    const bool is_right = is_large_ && pick(40) > 0 ? seeks_right(journal.rows(), oracle)
+                                                    : content_of(journal.rows(), entities_) == oracle;
+    if (breach_.empty() && (!is_right || journal.store().has_failed())) breach_ = who;
+  }
+  bool seeks_right(Rows& rows, const Oracle& oracle) {
+    const Oracle::key_type sought{entities_[pick(entities_.size())], "k" + std::to_string(pick(25))};
+    const auto seek = std::array<shoal_seek, 4>{SHOAL_SEEK_EQUAL, SHOAL_SEEK_AT_OR_AFTER, SHOAL_SEEK_AFTER,
+                                                SHOAL_SEEK_BEFORE}[pick(4)];
+    auto wanted = seek == SHOAL_SEEK_EQUAL   ? oracle.find(sought)
+                  : seek == SHOAL_SEEK_AFTER ? oracle.upper_bound(sought)
+                                             : oracle.lower_bound(sought);
+    if (seek == SHOAL_SEEK_BEFORE) wanted = wanted == oracle.begin() ? oracle.end() : std::prev(wanted);
+    const Row* row = rows.seek(sought.first, sought.second, seek);
+    if (wanted == oracle.end() || wanted->first.first != sought.first) return row == nullptr;
+    return row != nullptr && row->key() == wanted->first.second && row->value() == wanted->second;
   }
   // The time of a change is its index in `history_`, so a log record tells which rows it has to result in.
   std::int64_t now_ns() const { return static_cast<std::int64_t>(history_.size()) * ns_per_ms; }
 
-  void run_turn(const std::string& id) {
+  // Gives the entity so many rows that they are erased in steps.
+  void fill(const std::string& id) {
+    for (std::size_t first = 20; first < 100; first += 8) run_turn(id, first);
+  }
+  // Changes random rows, or else puts eight consecutive ones.
+  void run_turn(const std::string& id, std::optional<std::size_t> first = {}) {
     turn_.begin_batch(now_ns(), 0);
     turn_.begin({}, {id});
     owner_->begin(turn_);
     owner_->enter(turn_, &slot_);
     Oracle changed = oracle_;
-    for (std::size_t left = pick(8); left > 0; --left) {
-      const std::string key = "k" + std::to_string(pick(20));
+    for (std::size_t left = first ? 8 : pick(8); left > 0; --left) {
+      const std::string key = "k" + std::to_string(first ? *first + left : pick(20));
       // A value begins with the number of its entity's life.
       const std::string value = std::to_string(lives_[id]) + std::string(pick(4) * 30, "abc"[pick(3)]);
-      if (pick(3) > 0) {
+      if (first || pick(3) > 0) {
         EXPECT_EQ(recorded_.rows().put(id, key, value), SHOAL_STATUS_OK);
         changed[{id, key}] = value;
       } else {
@@ -109,11 +189,11 @@ class RowsWorld final : public WithFakeLane {
       }
     }
     expect(*owner_, changed, "turn");
-    if (pick(5) == 0) {
+    if (!first && pick(5) == 0) {
       if (bug_ == RowBug::no_undo) recorded_.rows().keep();
       return turn_.roll_back();
     }
-    const bool erases = pick(40) == 0 && turn_effects().erase(turn_.abi()) == SHOAL_STATUS_OK;
+    const bool erases = !first && pick(40) == 0 && turn_effects().erase(turn_.abi()) == SHOAL_STATUS_OK;
     DurableState state;
     EXPECT_EQ(owner_->turn_ended(turn_, id, &slot_, state), SHOAL_STATUS_OK);
     oracle_ = std::move(changed);
@@ -138,6 +218,36 @@ class RowsWorld final : public WithFakeLane {
     } else {
       owner_->try_end_checkpoint();
     }
+  }
+
+  void write_back() {
+    for (std::size_t left = pick(4); left > 0; --left) standby_store_.step(*standby_);
+    for (std::size_t left = pick(4); left > 0; --left) owner_store_.step(*owner_);
+    if (!light_ && pick(10) == 0) {
+      light_ = owner_->begin_light_checkpoint();
+      owner_->rows().write_back().begin_flush();
+      while (!owner_->try_end_light_checkpoint()) continue;
+    } else if (light_ && !owner_->rows().write_back().is_flushing()) {
+      owner_store_.mark.resume = *std::exchange(light_, std::nullopt);
+      ++coverage.light_checkpoints;
+    }
+    if (owner_store_.mark.resume.is_set() && pick(20) == 0) check_resumed_recovery();
+  }
+  // The store may be anywhere between the light checkpoint and the end of the log.
+  void check_resumed_recovery() {
+    owner_->append_progress();
+    const auto recovered = make_journal();
+    owner_store_.open(*recovered);
+    recovered->rows().write_back().resume(owner_store_.mark.row_counts);
+    for (std::size_t sequence = owner_store_.mark.resume.begin.value; sequence <= log_.size(); ++sequence)
+      replay(*recovered, log_.at(sequence));
+    if (breach_.empty() && content_of(recovered->rows(), entities_) != oracle_) breach_ = "resumed recovery";
+    ++coverage.resumed_recoveries;
+  }
+  void check_count(ShardJournal& journal, StoredRows& store) {
+    while (!store.is_idle() || journal.rows().write_back().has_work()) store.step(journal);
+    journal.rows().free_erased(SIZE_MAX);
+    if (breach_.empty() && journal.rows().size() != oracle_.size()) breach_ = "count";
   }
 
   static const journal::Effects* effects_of(const journal::RecordBody& body) {
@@ -201,6 +311,10 @@ class RowsWorld final : public WithFakeLane {
   std::mt19937 random_;
   RowBug bug_;
   bool takes_events_;
+  bool is_large_;
+  StoredRows owner_store_;
+  StoredRows standby_store_;
+  std::optional<journal::ResumePoint> light_;  // until its rows are written
   const std::vector<std::string> entities_{"a", "ak", "b"};
   std::unique_ptr<ShardJournal> owner_ = make_journal();
   std::unique_ptr<ShardJournal> standby_ = make_journal();
@@ -215,8 +329,13 @@ class RowsWorld final : public WithFakeLane {
 constexpr std::uint32_t seed_count = 12;
 
 TEST(RowsInAJournal, EqualAMap) {
-  for (std::uint32_t seed = 1; seed <= seed_count; ++seed)
-    EXPECT_EQ(RowsWorld(seed, RowBug::none).run(), "") << "seed " << seed;
+  sim::StoreCoverage coverage;
+  for (const std::uint64_t seed : sim::seed_batch(seed_count)) {
+    RowsWorld world(seed, RowBug::none);
+    EXPECT_EQ(world.run(), "") << "seed " << seed;
+    coverage += world.coverage;
+  }
+  EXPECT_TRUE(coverage.has_recoveries()) << coverage;
 }
 
 TEST(RowsInAJournal, PlantedBugsAreCaught) {

@@ -92,7 +92,7 @@ void SpoiledLog::claim(ClaimRequest request) {
 }
 
 void SpoiledLog::read(LogShard shard, ReadFrom from) {
-  if (from.sequence.value > 1) ++options_.ahead->continued;
+  if (handed_over_.erase(shard) > 0 && from.sequence.value > 1) ++options_.ahead->continued;
   if (!is_dead_) log_->read(shard, std::move(from));
 }
 
@@ -157,7 +157,7 @@ void SpoiledLog::spoil_counting(LogShard shard, const RecordBody& body) {
   if (options_.bug != LaneBug::stores_uncounted || options_.states == nullptr || states == nullptr) return;
   const auto mark = options_.states->mark(shard);
   if (!mark || !mark.value()) return;
-  (void)options_.states->write(shard, states->entities, *mark.value());
+  (void)options_.states->write(shard, {states->entities}, *mark.value());
   options_.stand_still();  // it may be killed before the record counts
 }
 

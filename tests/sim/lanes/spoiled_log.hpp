@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -97,7 +98,10 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
 
   void follow(const std::string& type, ShardId shard, journal::ReadFrom from) override;
   void unfollow(journal::LogShard shard) override { log_->follower()->unfollow(shard); }
-  void hand_over(journal::LogShard shard) override { log_->follower()->hand_over(shard); }
+  void hand_over(journal::LogShard shard) override {
+    handed_over_.insert(shard);
+    log_->follower()->hand_over(shard);
+  }
   void refresh(std::int64_t now_ns) override { log_->follower()->refresh(now_ns); }
   std::optional<journal::Followed> take() override;
   void add_appended(journal::Followed& followed, std::uint64_t sequence, journal::Epoch before) const;
@@ -121,6 +125,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
   std::map<journal::LogShard, journal::Sequence> early_;  // taken for what counts
   std::map<journal::LogShard, journal::Sequence> told_;   // the last record that tells, and is not committed
   std::map<journal::LogShard, std::uint64_t> followed_;   // the last record that has been read ahead
+  std::set<journal::LogShard> handed_over_;
   std::map<std::uint32_t, std::string> spoiled_chunks_;
   journal::RecordDecoder decoder_;
   std::vector<journal::SourcePosition> positions_;

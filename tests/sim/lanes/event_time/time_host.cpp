@@ -9,12 +9,16 @@ namespace shoal::sim::event_time {
 
 using std::chrono::milliseconds;
 
-TimeHost::TimeHost(TimeRun& run, hosts::SharedJournal& journal, std::uint64_t uid, TimeBugs::Publish publish)
+TimeHost::TimeHost(TimeRun& run, hosts::SharedJournal& journal, MachineStates* store, std::uint64_t uid,
+                   TimeBugs::Publish publish)
     : run_(run),
       uid_(uid),
       bugs_(run, std::move(publish)),
       logs_(journal, run.chance),
-      budget_(std::make_shared<engine::RowBudget>(run.plan.has_tight_memory ? 8'000 : 1'000'000, 1'000'000)),
+      store_(store),
+      budget_(store != nullptr
+                  ? budget_of_ten_rows()
+                  : std::make_shared<engine::RowBudget>(run.plan.has_tight_memory ? 8'000 : 1'000'000)),
       sources_(run.plan.topics.size()) {
   std::vector<std::unique_ptr<engine::Lane>> lanes;
   const std::uint32_t count = run.chance.once_in(4) ? 2 : 1;
@@ -69,8 +73,14 @@ std::unique_ptr<engine::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t
   options.clock.wall =
       options.clock.steady = [](void* host) { return static_cast<TimeHost*>(host)->read_clock_ns(); };
   options.clock.wait = [](void*, milliseconds) {};
+  if (store_ != nullptr) shrink_memory(options);
   auto lane = engine::make_lane(std::move(options));
-  lane->use_log(bugs_.wrap(logs_.open(hosts::HostLogs::For::lane)));
+  auto log = bugs_.wrap(logs_.open(hosts::HostLogs::For::lane));
+  if (store_ != nullptr) {
+    log = std::make_unique<ResumeWatch>(std::move(log), *store_, run_.resumes);
+    lane->use_store(store_->connect());
+  }
+  lane->use_log(std::move(log));
   return lane;
 }
 
@@ -127,6 +137,7 @@ void TimeHost::step() {
     for (std::uint64_t left = run_.chance.below(6); left > 0; --left) {
       if (run_.now_ms < logs_paused_until_ms || !logs_.work(index.value)) break;
     }
+    for (int left = 3; store_ != nullptr && left > 0 && store_->work(); --left) continue;
   }
 }
 
@@ -214,7 +225,7 @@ void TimeHost::probe_ends() {
 }
 
 void TimeHost::note_situations() {
-  if (budget_->is_full()) run_.situations.insert("full memory");
+  if (store_ == nullptr && budget_->is_full()) run_.situations.insert("full memory");
   for (LaneIndex index{0}; index.value < group_->count(); ++index.value) {
     for (const engine::LanePartition* partition : partitions_of(group_->lane(index), run_.plan)) {
       if (partition->admitted_until_ms() == INT64_MIN) run_.situations.insert("alignment");

@@ -18,7 +18,9 @@ namespace shoal::sim::event_time {
 
 class TimeHost {
  public:
-  TimeHost(TimeRun& run, hosts::SharedJournal& journal, std::uint64_t uid, TimeBugs::Publish publish);
+  // `store` is null unless the run is large.
+  TimeHost(TimeRun& run, hosts::SharedJournal& journal, MachineStates* store, std::uint64_t uid,
+           TimeBugs::Publish publish);
   ~TimeHost();
   TimeHost(const TimeHost&) = delete;
   TimeHost& operator=(const TimeHost&) = delete;
@@ -72,6 +74,7 @@ class TimeHost {
   const std::uint64_t uid_;
   TimeBugs bugs_;
   hosts::HostLogs logs_;
+  MachineStates* store_;
   std::shared_ptr<engine::Hosts> numbers_ = std::make_shared<engine::Hosts>(uid_);
   std::shared_ptr<engine::RowBudget> budget_;
   std::deque<WindowType> code_;       // by stage

@@ -46,7 +46,9 @@ bool suits(TimeBug bug, const TimePlan& plan) {
 // Returns the first violation in so many runs.
 std::string find_violation(TimeBug bug, int runs) {
   for (std::uint64_t seed = 1, run = 0; std::cmp_less(run, runs); ++seed) {
-    if (!suits(bug, TimeRun{{seed}}.plan)) continue;
+    const TimeRun drawn{{seed}};
+    const bool is_in_store = bug == TimeBug::hides_stored_alarms || bug == TimeBug::keeps_fired_alarms;
+    if (drawn.is_large() != is_in_store || !suits(bug, drawn.plan)) continue;
     ++run;
     const std::string found = run_time_world({seed, bug}).violation;
     if (!found.empty())

@@ -10,6 +10,7 @@
 
 #include "tests/sim/lanes/event_time/time_plan.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/sim/lanes/resume_watch.hpp"
 
 namespace shoal::sim::event_time {
 
@@ -42,6 +43,8 @@ enum class TimeBug : std::uint8_t {
   gate_waits_for_paused,
   ignores_growth,
   tell_omits_watermark,
+  hides_stored_alarms,
+  keeps_fired_alarms,
   harmless,  // the code that plants the bugs runs, but omits nothing
 };
 
@@ -54,6 +57,8 @@ struct TimeOptions {
 
 struct TimeRun {
   bool has(TimeBug bug) const { return options.bug == bug; }
+  // Whether the hosts have state stores, and too little memory for their rows and alarms.
+  bool is_large() const { return options.seed % 2 == 1; }
   // Returns true once in so many calls, until the faults end.
   bool strikes(std::uint64_t times) { return now_ms < faults_end_ms && chance.once_in(times); }
   void breach(const std::string& what) {
@@ -74,6 +79,7 @@ struct TimeRun {
   std::set<std::size_t> seen_inputs{};  // the indexes of those that an entity has got, on any host
   std::set<std::string> situations{};   // the rare situations that the run has reached
   std::string violation{};              // the first one
+  ResumeWatch::Shared resumes{[this](const std::string& what) { breach(what); }};
 };
 
 }  // namespace shoal::sim::event_time

@@ -81,7 +81,8 @@ class TimeWorld {
   std::vector<Assignment> shards_;
   std::uint64_t version_ = 0;  // of the assignments and members; also numbers decisions and hosts
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::shared_ptr<LossyLink>>
-      links_;  // by sender, receiver
+      links_;                                           // by sender, receiver
+  std::array<std::optional<MachineStates>, 3> stores_;  // of the machines on which `hosts_` run
   std::array<std::unique_ptr<TimeHost>, 3> hosts_;
 };
 
@@ -98,6 +99,13 @@ TimeWorld::TimeWorld(const TimeOptions& options) : run_{options} {
     for (ShardId shard{0}; shard.value < stages[stage].shard_count; ++shard.value)
       shards_.push_back({stage, {type_of(stage), shard}});
   }
+  const LaneBug bug = run_.has(TimeBug::hides_stored_alarms)  ? LaneBug::hides_stored_alarms
+                      : run_.has(TimeBug::keeps_fired_alarms) ? LaneBug::keeps_fired_alarms
+                                                              : LaneBug::none;
+  const auto fails = [this](std::uint64_t rarity) { return run_.strikes(200 * rarity); };
+  for (auto& store : stores_) {
+    if (run_.is_large()) store.emplace(MachineStates::Options{run_.chance.below(UINT32_MAX), fails, bug});
+  }
   for (auto& host : hosts_) replace(host);
 }
 
@@ -108,7 +116,8 @@ TimeOutcome TimeWorld::run() {
   settle();
   for (auto& host : hosts_) replace(host);  // nothing may come back from the logs
   settle();
-  return {run_.violation, run_.situations, run_.now_ms};
+  for (const auto& store : stores_) run_.resumes.coverage.row_hits += store ? store->row_hits() : 0;
+  return {run_.violation, run_.situations, run_.now_ms, run_.resumes.coverage};
 }
 
 void TimeWorld::run_until(std::int64_t time_ms) {
@@ -212,10 +221,12 @@ void TimeWorld::replace(std::unique_ptr<TimeHost>& host) {
     if (host && shard.host == host->uid()) assign(shard, 0);
   }
   host.reset();
-  host =
-      std::make_unique<TimeHost>(run_, journal_, ++version_, [this](const engine::WatermarkReport& report) {
-        for (const auto& each : hosts_) each->board().merge({&report, 1}, 0);
-      });
+  std::optional<MachineStates>& store = stores_[static_cast<std::size_t>(&host - hosts_.data())];
+  if (store && run_.chance.once_in(4)) store->power_failure();
+  host = std::make_unique<TimeHost>(run_, journal_, store ? &*store : nullptr, ++version_,
+                                    [this](const engine::WatermarkReport& report) {
+                                      for (const auto& each : hosts_) each->board().merge({&report, 1}, 0);
+                                    });
 }
 
 void TimeWorld::assign(Assignment& shard, std::uint64_t host) {

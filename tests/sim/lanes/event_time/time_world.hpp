@@ -16,6 +16,7 @@ struct TimeOutcome {
   std::string violation;             // empty if all invariants have held
   std::set<std::string> situations;  // see TimeRun
   std::int64_t ended_ms = 0;
+  StoreCoverage coverage;
 };
 
 TimeOutcome run_time_world(const TimeOptions& options);

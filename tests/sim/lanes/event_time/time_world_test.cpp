@@ -4,16 +4,18 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <iostream>
+
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::event_time {
 namespace {
 
-std::set<std::string> expect_no_violation(const TimeOptions& options) {
+TimeOutcome expect_no_violation(const TimeOptions& options) {
   const TimeOutcome outcome = run_time_world(options);
   EXPECT_TRUE(outcome.violation.empty()) << "seed " << options.seed << ": " << outcome.violation << "\n"
                                          << TimeRun{options}.plan.text();
-  return outcome.situations;
+  return outcome;
 }
 
 TEST(TimeWorld, EqualsABatchCalculation) {
@@ -22,9 +24,15 @@ TEST(TimeWorld, EqualsABatchCalculation) {
     return;
   }
   std::set<std::string> situations;
-  for (const std::uint64_t seed : seed_batch(seed_count({50, 5})))
-    situations.merge(expect_no_violation({seed}));
+  StoreCoverage coverage;
+  for (const std::uint64_t seed : seed_batch(seed_count({50, 5}))) {
+    TimeOutcome outcome = expect_no_violation({seed});
+    situations.merge(outcome.situations);
+    coverage += outcome.coverage;
+  }
   if (is_sampled()) return;
+  std::cout << coverage << "\n";
+  EXPECT_TRUE(coverage.has_recoveries() && coverage.resumed_standbys > 0);
   EXPECT_THAT(situations,
               testing::ElementsAre("alignment", "full memory", "gate", "idleness", "record behind",
                                    "replaced owner", "standby", "stash", "tell behind"));
@@ -43,7 +51,7 @@ TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {
 // In these, alignment paused the record that would have unstashed the input that held the watermark.
 TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
   for (const std::uint64_t seed : {66U, 76U, 168U, 280U})
-    EXPECT_THAT(expect_no_violation({seed}), testing::IsSupersetOf({"stash", "full memory"}));
+    EXPECT_THAT(expect_no_violation({seed}).situations, testing::IsSupersetOf({"stash", "full memory"}));
 }
 
 TEST(TimeWorld, ASeedDeterminesItsRun) { EXPECT_EQ(run_time_world({}), run_time_world({})); }

@@ -19,9 +19,11 @@ TEST(MovesWorld, HoldsOverManySeeds) {
     all.records += run.records;
     all.moves += run.moves;
     all.answers += run.answers;
+    all.coverage += run.coverage;
   }
   std::cout << seeds << " seeds, " << all.moves << " moves, " << all.records << " records, " << all.answers
-            << " answers\n";
+            << " answers, " << all.coverage << "\n";
+  EXPECT_TRUE(all.coverage.has_recoveries());
   EXPECT_GT(all.moves, 10 * seeds);
   EXPECT_GT(all.records, 50 * seeds);
 }

@@ -6,10 +6,9 @@
 #include <functional>
 
 #include "host/features/lane_parts.hpp"
-#include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
-#include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/sim/lanes/diary_module.hpp"
 #include "tests/sim/lanes/lane_oracle.hpp"
 
 namespace shoal::sim::moves {
@@ -27,19 +26,10 @@ std::uint32_t partition_of_id(shoal_bytes key, std::uint32_t shards) {
   return static_cast<std::uint32_t>(key.data[key.size - 1] - '0') % shards;
 }
 
-struct Modules {
-  Modules() {
-    SHOAL_ASSERT(registry.load(tests::test_module("diary"), {}, {}).has_value());
-    SHOAL_ASSERT(registry.load(tests::test_module("script"), {}, {}).has_value());
-  }
-  tests::TestDirectory directory;
-  modules::Registry registry{modules::Registry::Options{
-      directory / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
-};
-
-const modules::Registry& registry() {
-  static const Modules modules;
-  return modules.registry;
+std::shared_ptr<const modules::EntityType> find_type(const std::string& name,
+                                                     const modules::Registry& diary) {
+  static const TestModule script("script");
+  return (name == type_names[0] ? script.registry : diary).find_type(name);
 }
 
 std::string text_of(const std::vector<std::uint64_t>& numbers) {
@@ -55,14 +45,6 @@ std::vector<engine::TimerQueue::Due> timers_of(engine::Lane& lane) {
     if (due->payload.owner.incarnation != 0) all.push_back(*due);
   }
   return all;
-}
-
-engine::TypePolicy policy_of(const modules::EntityType& type) {
-  engine::TypePolicy policy;
-  policy.durability = type.name == "diary"   ? engine::Durability::events
-                      : type.name == "board" ? engine::Durability::state
-                                             : engine::Durability::none;
-  return policy;
 }
 
 }  // namespace
@@ -149,7 +131,9 @@ class MovesWorld::GroupReader final : public kafka::PartitionReader {
 MovesWorld::MovesWorld(Chance& chance, MoveBug bug)
     : chance_(chance), bug_(bug), gives_time_(chance.once_in(2) || bug != MoveBug::none) {
   topics_.on_sunk = [this](const SunkRecord& record) { sunk(record); };
-  group_.emplace(make_lanes(), policy_of, limits_);
+  if (bug == MoveBug::none && chance.once_in(2))
+    store_.emplace(MachineStates::Options{chance.below(UINT32_MAX)});
+  group_.emplace(make_lanes(), engine::PolicyOf{}, limits_);
   group_->on_source_failed([this](const engine::SourcePlan& plan, const Error& why) {
     breach("source " + plan.name + ": " + why.message);
   });
@@ -193,17 +177,27 @@ std::vector<std::unique_ptr<engine::Lane>> MovesWorld::make_lanes() {
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world, std::chrono::milliseconds) { static_cast<MovesWorld*>(world)->now_ns_ += ms; }, this};
+    if (store_) shrink_memory(options);
     made.push_back(engine::make_lane(std::move(options)));
-    made.back()->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
+    std::unique_ptr<journal::LaneLog> log = std::make_unique<engine::MemoryLog>(journal_, [] {});
+    if (store_) log = std::make_unique<ResumeWatch>(std::move(log), *store_, resumes_);
+    if (store_) made.back()->use_store(store_->connect());
+    made.back()->use_log(std::move(log));
   }
   return made;
 }
 
 void MovesWorld::open_types() {
+  const auto budget = store_ ? budget_of_ten_rows() : nullptr;
   for (std::uint32_t type = 0; type < type_names.size(); ++type) {
     const std::string name = type_names[type];
-    types_.push_back(group_->open_type({registry().find_type(name)},
-                                       std::make_shared<engine::Placement>(shards_made, partition_of_id)));
+    engine::TypePolicy policy;
+    if (type > 0) policy.durability = type == 1 ? engine::Durability::events : engine::Durability::state;
+    if (type > 0 && store_) policy.passivate_after = std::chrono::milliseconds(50);
+    policy.row_budget = budget;
+    const engine::TypeLayout layout{std::make_shared<engine::Placement>(shards_made, partition_of_id)};
+    types_.push_back(
+        group_->open_type({find_type(name, store_ ? diary_with_rows() : plain_diary())}, layout, policy));
     engine::SourcePlan source;
     source.source = engine::SourceIndex{type};
     source.name = source.group = name;
@@ -224,6 +218,7 @@ void MovesWorld::run_lane(std::uint32_t lane) {
   group_->lane(LaneIndex{lane}).run_once();
   if (std::exchange(has_closed_, false)) check_remains(group_->lane(LaneIndex{lane}));
   if (chance_.once_in(2)) senders_[lane]->go_on();
+  if (store_) store_->work();
 }
 
 void MovesWorld::step() {
@@ -482,6 +477,8 @@ void MovesWorld::check_that_nothing_is_left() {
 MovesRun MovesWorld::run() {
   for (std::size_t i = 0; i < steps && run_.breaches.empty(); ++i) step();
   if (run_.breaches.empty()) end_in_quiet();
+  run_.coverage = resumes_.coverage;
+  if (store_) run_.coverage.row_hits = store_->row_hits();
   return run_;
 }
 

@@ -20,6 +20,7 @@
 #include "host/engine/lane.hpp"
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/sim/lanes/resume_watch.hpp"
 #include "tests/unit/host/engine/memory_log.hpp"
 
 namespace shoal::sim::moves {
@@ -44,6 +45,7 @@ struct MovesRun {
   std::uint64_t records = 0;
   std::uint64_t moves = 0;
   std::uint64_t answers = 0;
+  StoreCoverage coverage;
 };
 
 class MovesWorld {
@@ -92,6 +94,8 @@ class MovesWorld {
   MovesRun run_;
   MemoryTopics topics_;
   engine::MemoryJournal journal_;
+  std::optional<MachineStates> store_;  // with it, the state is larger than memory
+  ResumeWatch::Shared resumes_{[this](const std::string& what) { breach(what); }};
   std::vector<std::unique_ptr<MemorySender>> senders_;  // by lane
   engine::ActiveLimits limits_;
   std::optional<engine::LaneGroup> group_;

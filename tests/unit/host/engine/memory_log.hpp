@@ -2,6 +2,7 @@
 // The logs of shards in memory: what was committed outlives the lane that wrote it, so that another one may
 // recover. Whether commits count is the test's to say.
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -147,10 +148,11 @@ class MemoryLog final : public journal::LaneLog {
                                     {0xab, 1}});
     wake_();
   }
-  void read(journal::LogShard shard, journal::ReadFrom) override {
+  void read(journal::LogShard shard, journal::ReadFrom from) override {
     const std::lock_guard lock(journal_.mutex);
     const std::vector<std::string>& records = journal_.logs[shard].records;
     std::span<const std::string> rest = records;
+    if (from.sequence.value > 1) rest = rest.subspan(std::min(from.sequence.value - 1, rest.size()));
     if (journal_.gives_first && !rest.empty()) {
       out_.push_back(chunk_of(shard, rest.first(1)));
       rest = rest.subspan(1);
