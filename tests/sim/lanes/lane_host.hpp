@@ -129,7 +129,6 @@ class LaneWorld::Host {
   bool is_in_lane_ = false;
   // By type and shard: a number for the current stall of its outputs.
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> stalls_;
-  std::uint32_t shards_away_ = 0;  // that close or are closed
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::optional<engine::ClosedShard>>
       away_;  // that close, or have
   std::unique_ptr<journal::Storage> disk_;
