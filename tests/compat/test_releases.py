@@ -34,6 +34,8 @@ def struct_sizes_in(include):
 
 # Calls between members that are no longer made or answered. docs/operations/compatibility.md has the effect.
 RETIRED = {"input-times"}
+# The state store is a cache with a version of its own. A host rebuilds a store of any other version.
+STORE = {"store.version", "store.mark", "store.state"}
 
 
 class Releases(unittest.TestCase):
@@ -48,7 +50,8 @@ class Releases(unittest.TestCase):
         for release in samples.supported_releases():
             frozen = json.loads((release / "formats.json").read_bytes())
             written = samples.formats(samples.version_of(release))
-            changed = sorted({name for name, _ in frozen.items() ^ written.items()} - RETIRED)
+            exempt = RETIRED if frozen["store.version"] == written["store.version"] else RETIRED | STORE
+            changed = sorted({name for name, _ in frozen.items() ^ written.items()} - exempt)
             self.assertEqual([], changed, f"these differ from {release.name}: see tests/compat/README.md")
 
     def test_a_host_continues_with_its_data_directory(self):

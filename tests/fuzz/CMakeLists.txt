@@ -74,6 +74,7 @@ shoal_fuzz_target(journal_claim shoal_journal)
 shoal_fuzz_target(journal_kafka_message shoal_journal)
 shoal_fuzz_target(journal_memory shoal_journal)
 shoal_fuzz_target(journal_record shoal_journal)
+shoal_fuzz_target(journal_store_mark shoal_journal)
 shoal_fuzz_target(kafka_token shoal_kafka)
 shoal_fuzz_target(letter_places shoal_routes
                   SOURCES features/dead_letters/letter_places.cpp features/dead_letters/retained_wire.cpp)

@@ -86,7 +86,7 @@ class Alarms(HostCase):
         self.check_passivated("events")
 
     def test_a_backfill_that_exceeds_the_row_memory(self):
-        # The sparse key's partition runs far ahead, and its windows exceed even the overdraft.
+        # The sparse key's partition runs far ahead, and its windows are evicted to the state store.
         self.prepare(partitions=2, policy={"shards": 1}, memory_limit="512MiB", row_memory_percent=1)
         self.send([("a", time * 10) for time in range(100_000)])
         self.send([("d", time * 1_000) for time in range(40_000)], size=5_000)

@@ -78,17 +78,15 @@ class Reminders(unittest.TestCase):
         self.remind(host, "a", "tea", -1, 1)
         self.wait_for(host, "a", sum=16, changes=4)
 
-    def test_input_waits_while_the_memory_for_reminders_is_full(self):
+    def test_reminders_may_exceed_their_memory(self):
         host = self.start_host(memory_limit="160MiB", row_memory_percent=1)
-        large = {"name": "r", "in_ms": 3_600_000, "by": 1, "count": 5, "bytes": 60_000}
-        for entity in "abcdef":
-            self.assertEqual(200, host.ask("pad", entity, "remind", large)[0])
-        tell = {"message": "remind", "body": {"name": "tea", "in_ms": -1, "by": 5}, "timeout_ms": 600_000}
-        self.assertEqual(202, host.request("POST", "/v1/entities/pad/late/tell", tell)[0])
-        for text in ("[turns_retried]", "[row_memory_full]", "node.row_memory_percent"):
-            host.wait(lambda text=text: text in host.shoal("why")[1], f"why says {text}", every=0.2)
-        self.assertEqual(0, host.shoal("entity", "erase", "pad", "a")[0])
-        host.wait(lambda: host.ask("pad", "late", "look", {})[1] == {"sum": 5, "changes": 1}, "it has run")
+        entities = [str(number) for number in range(20)]
+        for entity in entities:
+            self.remind(host, entity, "r", SOON_MS, 1, count=5, bytes=60_000)
+        host.kill()
+        host.start_ready()
+        for entity in entities:
+            self.wait_for(host, entity, sum=5, changes=5)
 
 
 if __name__ == "__main__":

@@ -18,5 +18,6 @@ shoal_test(unit_journal_kafka LABEL unit
            SOURCES kafka/kafka_connections_test.cpp kafka/repeated_failures_test.cpp
            LINKS shoal_journal_kafka shoal_rdkafka)
 
-shoal_test(unit_state_store LABEL unit SOURCES store/rocks_state_store_test.cpp store/store_sweeper_test.cpp
+shoal_test(unit_state_store LABEL unit
+           SOURCES store/rocks_rows_test.cpp store/rocks_state_store_test.cpp store/store_sweeper_test.cpp
            LINKS shoal_state_store PkgConfig::ROCKSDB)

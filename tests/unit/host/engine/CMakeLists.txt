@@ -76,6 +76,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     shard_tables/request_window_test.cpp
     shard_tables/rows_test.cpp
     shard_tables/source_positions_test.cpp
+    shard_tables/stored_tables_test.cpp
     entities/memory/stored_states_test.cpp
     shard_tables/tell_arrivals_test.cpp
     shard_tables/tell_queue_test.cpp
@@ -172,7 +173,7 @@ shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
            THREADED group/reopen_test.cpp replacement_test.cpp rerun_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 shoal_test(unit_host_lanes_read_ahead LABEL unit PRECOMPILED lane_tests
-           SOURCES expiry_test.cpp read_ahead_test.cpp
+           SOURCES expiry_test.cpp large_shard_test.cpp read_ahead_test.cpp
            LINKS shoal_lanes shoal_journal_sim)
 shoal_test(unit_host_lanes_watermarks LABEL unit PRECOMPILED lane_tests
            SOURCES ../features/event_time/lane/watermark_run_test.cpp

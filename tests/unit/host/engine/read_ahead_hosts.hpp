@@ -105,7 +105,9 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.index = index;
     options.lane_count = 2;
     options.lease = std::chrono::milliseconds(20);
-    options.checkpoint_bytes = SIZE_MAX / 16;
+    options.checkpoint_bytes = checkpoint_bytes_;
+    options.light_checkpoint_bytes = light_checkpoint_bytes_;
+    if (light_checkpoint_bytes_) options.turn_limit.cluster_version = [] { return cluster::Version{3}; };
     options.store_backlog_bytes_max = 1024 * 1024;
     const auto now = [](void* context) {
       auto& test = *static_cast<ReadAheadTest*>(context);
@@ -223,9 +225,10 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
                  [&](auto erased) { is_erased = erased.has_value(); });
     run_until([&] { return is_erased; });
   }
-  ShardJournal& journal_of(Host& host) {
-    return *host.group->lane(*host.type, the_shard).find_shard(host.type->number, the_shard)->journal();
+  Shard& shard_of(Host& host) {
+    return *host.group->lane(*host.type, the_shard).find_shard(host.type->number, the_shard);
   }
+  ShardJournal& journal_of(Host& host) { return *shard_of(host).journal(); }
   // Returns the sequence number at which it begins.
   std::uint64_t checkpoint(Host& host) {
     Checkpoint& checkpoint = journal_of(host).checkpoint();
@@ -247,6 +250,8 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     policy.durability = GetParam().durability;
     return policy;
   }();
+  std::size_t checkpoint_bytes_ = SIZE_MAX / 16;
+  std::optional<std::size_t> light_checkpoint_bytes_;
   std::int64_t now_ns_ = 1'000 * ns_per_ms;
   std::int64_t ns_per_reading_ = 0;  // lets time slices end
   std::uint64_t random_ = 0;
@@ -257,5 +262,12 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
   std::deque<MemoryStates> stores_;
   std::deque<Host> hosts_;
 };
+
+inline std::string name_of(const testing::TestParamInfo<Setting>& each) { return each.param.name; }
+
+inline const std::vector<Setting> with_stores = {{"file_state", false, Durability::state},
+                                                 {"file_events", false, Durability::events},
+                                                 {"kafka_state", true, Durability::state},
+                                                 {"kafka_events", true, Durability::events}};
 
 }  // namespace shoal::engine::read_ahead_test

@@ -268,13 +268,6 @@ TEST_P(ReadAheadStoreTest, AShardWaitsUntilAStoppedReaderHasLeftTheStore) {
   EXPECT_EQ(ask(reader, "a"), "12");
 }
 
-std::string name_of(const testing::TestParamInfo<Setting>& each) { return each.param.name; }
-
-const std::vector<Setting> with_stores = {{"file_state", false, Durability::state},
-                                          {"file_events", false, Durability::events},
-                                          {"kafka_state", true, Durability::state},
-                                          {"kafka_events", true, Durability::events}};
-
 INSTANTIATE_TEST_SUITE_P(Stored, ReadAheadTest, testing::ValuesIn(with_stores), name_of);
 INSTANTIATE_TEST_SUITE_P(InMemory, ReadAheadTest,
                          testing::Values(Setting{"file_state", false, Durability::state, false},

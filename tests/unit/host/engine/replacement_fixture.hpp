@@ -37,6 +37,7 @@ class ReplacementTest : public testing::TestWithParam<Kind> {
   void start(Rollout rollout) {
     Lane::Options options;
     options.lease = std::chrono::milliseconds(20);
+    options.checkpoint_bytes = checkpoint_bytes_;
     options.clock = {
         [](void* ahead) { return steady_ns() + static_cast<std::atomic<std::int64_t>*>(ahead)->load(); },
         [](void*) { return wall_clock_ns(); }, nullptr, &ahead_ns_};
@@ -142,6 +143,7 @@ class ReplacementTest : public testing::TestWithParam<Kind> {
   MemoryJournal journal_;
   MemoryStates states_;
   ActiveLimits limits_;
+  std::size_t checkpoint_bytes_ = checkpoint_bytes_default;
   std::atomic<std::int64_t> ahead_ns_{0};
   std::optional<LaneGroup> group_;
   std::shared_ptr<const OpenType> type_;

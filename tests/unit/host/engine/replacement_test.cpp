@@ -259,6 +259,29 @@ TEST_P(DurableReplacementTest, AConvertedStateDoesNotOverwriteANewerOneInTheStor
   EXPECT_EQ(ask("last0"), "a:xy");
 }
 
+TEST_P(DurableReplacementTest, ALargeShardIsRewrittenOnlyForEventsOrOtherShapes) {
+  const tests::TestDirectory directory;
+  tests::LogLines log;
+  modules::Registry registry{modules::Registry::Options{directory / "copies", log.function(), "0.1.0"}};
+  const auto shapes = registry.load(tests::test_module("durable"), {}, {}).value();
+  const Tally& one = make({.name = "a", .generation = shapes});
+  const Tally& alike = make({.name = "bb", .generation = shapes});
+  const Tally& other =
+      make({.name = "c", .generation = registry.load(tests::test_module("reminded"), {}, {}).value()});
+  const journal::LogShard shard{one.type->number, ShardId{0}};
+  checkpoint_bytes_ = 1'000;
+  start({one.type});
+  ask("a0", "+" + std::string(20'000, 'x'));
+  EXPECT_TRUE(states_.has_checkpoint(shard));
+  replace(one, alike);
+  const std::size_t checkpoints = journal_.checkpoints_of(shard);
+  EXPECT_EQ(checkpoints > 1, GetParam() == Kind::events);
+  replace(alike, other);
+  EXPECT_GT(journal_.checkpoints_of(shard), checkpoints);
+  stop();
+  generations_.clear();  // before their registry
+}
+
 using EventsReplacementTest = ReplacementTest;
 
 TEST_P(EventsReplacementTest, AnEntityWithAnUnreadableEventIsTriedAgainByTheNextGeneration) {

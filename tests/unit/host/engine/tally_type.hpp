@@ -3,7 +3,8 @@
 // need. The body of "do" and of "extra" is one command:
 //   +X (appends X), ?, timer (appends 't' in an hour), ask (asks "echo1", and appends 'r' with the reply),
 //   stash (until `unstash`, then appends 's'), unstash, passivate, block, fail,
-//   garbage (is undecodable), remind (appends 'm' in a reminder that is due at once)
+//   garbage (is undecodable), remind (appends 'm' in a reminder that is due at once),
+//   put KEY (puts a row), get KEY (appends 'y' if there is such a row, and 'n' after any error)
 // Whoever asks gets "NAME:TEXT". The constructor sets a timer that appends 'd' every day. Any thread.
 
 #include <atomic>
@@ -39,6 +40,8 @@ class Tally {
     char undecodable = 0;       // it can't decode a command with this letter
     char unsaved = 0;           // it can't save a text with this letter
     char unconstructed = 0;     // its constructor fails for an id with this letter
+    std::shared_ptr<const modules::Generation> generation{};  // lends its stored shapes
+    bool has_rows = false;
   };
 
   explicit Tally(Options options) : options_(std::move(options)) {
@@ -48,7 +51,7 @@ class Tally {
     describe_object();
     describe_turns();
     if (options_.saves) describe_state();
-    type = std::make_shared<const modules::EntityType>(nullptr, table_, this);
+    type = std::make_shared<const modules::EntityType>(options_.generation, table_, this);
   }
 
   std::shared_ptr<const modules::EntityType> type;
@@ -85,6 +88,7 @@ class Tally {
   void describe_object() {
     table_.size = sizeof table_;
     table_.execution = options_.blocks ? SHOAL_EXECUTION_BLOCKING : SHOAL_EXECUTION_LANE;
+    if (options_.has_rows) table_.flags = SHOAL_ENTITY_TYPE_ROWS;
     table_.name = "tally";
     table_.slot_size = sizeof(Object) + 200 * options_.name.size();
     table_.slot_alignment = 8U << options_.name.size();
@@ -174,6 +178,7 @@ class Tally {
       const shoal_reminder reminder{sizeof reminder, 0, to_bytes(std::string_view("m")), 1, 0, {}};
       effects.set_reminder(turn, &reminder);
     }
+    if (command.starts_with("put ") || command.starts_with("get ")) use_row(slot, turn, command);
     if (command == "stash") append(slot, turn, "s");
     if (command == "timer") set_timer(turn, "t", hour_ms, 0);
     if (command == "passivate") effects.passivate(turn);
@@ -193,6 +198,13 @@ class Tally {
     const shoal_reply reply{sizeof reply, SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, to_bytes(text)};
     if (turn->expects_reply != 0) effects.reply(turn, &reply);
     return status;
+  }
+
+  void use_row(void* slot, const shoal_turn* turn, std::string_view command) const {
+    shoal_row row{to_bytes(command.substr(4)), {}};
+    if (command.starts_with("put ")) return void(turn->effects->row_put(turn, &row));
+    const shoal_status status = turn->effects->row_seek(turn, row.key, SHOAL_SEEK_EQUAL, &row);
+    append(slot, turn, status == SHOAL_STATUS_OK ? "y" : "n");
   }
 
   // The other entity stashes the ask, so it stays open until a test sends "unstash" there.

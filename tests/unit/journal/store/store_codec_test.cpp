@@ -37,6 +37,13 @@ TEST(StoreCodecTest, AStateIsReadAsItWasWritten) {
   expect_damaged(value, [&](std::string_view bytes) { return state_of(key, bytes).has_value(); });
 }
 
+TEST(StoreCodecTest, ARowIsReadAsItWasWritten) {
+  const std::string value = row_value("key", "value");
+  EXPECT_EQ(row_of("key", value), "value");
+  EXPECT_FALSE(row_of("other", value));
+  expect_damaged(value, [](std::string_view bytes) { return row_of("key", bytes).has_value(); });
+}
+
 TEST(StoreCodecTest, AValueUnderAnotherKeyIsDamaged) {
   const std::string key = state_key(coded_shard, "a");
   const std::string value = state_value(key, {"a", 1, 1, "state"});
@@ -46,7 +53,14 @@ TEST(StoreCodecTest, AValueUnderAnotherKeyIsDamaged) {
 }
 
 TEST(StoreCodecTest, AMarkIsReadAsItWasWritten) {
-  const StoreMark mark{Epoch(3), OwnerId(UINT64_MAX), Sequence(1'000'000), Sequence(5), Sequence(9)};
+  const StoreMark mark{Epoch(3),
+                       OwnerId(UINT64_MAX),
+                       Sequence(1'000'000),
+                       Sequence(5),
+                       Sequence(9),
+                       {Sequence(7), 3, "bookmark", {11, 12, 13, 14, 15, 16, true}},
+                       17,
+                       {{'r', std::nullopt, 18}, {'r', "", 19}, {'m', "name", 20}}};
   const std::string value = mark_value(coded_shard, mark);
   EXPECT_EQ(mark_of(coded_shard, value), mark);
   expect_damaged(value, [](std::string_view bytes) { return mark_of(coded_shard, bytes).has_value(); });

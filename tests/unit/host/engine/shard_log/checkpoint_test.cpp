@@ -72,6 +72,76 @@ TEST_F(CheckpointTest, ANewOwnerReadsFromTheBeginOfTheLastOneThatHasEnded) {
   EXPECT_EQ(checkpoint_.log_bytes(), 0U);
 }
 
+// A shard is large from 1,600 bytes on.
+class RecoveredCheckpointTest : public CheckpointTest {
+ protected:
+  using enum journal::RecordKind;
+
+  RecoveredCheckpointTest() {
+    journal::Claimed claimed;
+    claimed.epochs.resize(2);
+    recovered_.claimed(claimed);
+  }
+  void replay(std::initializer_list<std::pair<journal::RecordKind, std::size_t>> records) {
+    for (const auto& [kind, bytes] : records) recovered_.replayed({.kind = kind}, bytes);
+  }
+  void expect_due_after(std::size_t bytes) {
+    appender_.replayed(bytes - 1);
+    EXPECT_FALSE(recovered_.is_due());
+    appender_.replayed(1);
+    EXPECT_TRUE(recovered_.is_due());
+  }
+
+  Checkpoint recovered_{{appender_, ownership_, tables_}, 100};
+};
+
+TEST_F(RecoveredCheckpointTest, IsDueAfterTheClaimOfASmallShard) {
+  replay({{checkpoint_begin, 0}, {snapshot, 1'599}, {checkpoint_end, 0}});
+  recovered_.recovered();
+  EXPECT_TRUE(recovered_.is_due());
+}
+
+TEST_F(RecoveredCheckpointTest, ALargeShardContinuesTheFormerOwnersInterval) {
+  replay({{checkpoint_begin, 0}, {snapshot, 1'600}, {turn, 30}, {checkpoint_end, 0}});
+  replay({{light_begin, 0}, {checkpoint_part, 70}, {light_end, 0}, {turn, 5}});
+  recovered_.recovered();
+  EXPECT_EQ(recovered_.log_bytes(), 1'705U);
+  EXPECT_EQ(recovered_.bytes_since_light(), 5U);
+  expect_due_after(2 * 1'600 - 105);
+}
+
+TEST_F(RecoveredCheckpointTest, AnUnfinishedOneIsDueAgain) {
+  replay(
+      {{checkpoint_begin, 0}, {snapshot, 1'600}, {checkpoint_end, 0}, {checkpoint_begin, 0}, {snapshot, 9}});
+  recovered_.recovered();
+  EXPECT_EQ(recovered_.log_bytes(), 1'609U);
+  EXPECT_TRUE(recovered_.is_due());
+}
+
+TEST_F(RecoveredCheckpointTest, AResumedRecoveryCountsLikeAWholeOne) {
+  replay({{turn, 7}, {checkpoint_begin, 0}, {snapshot, 100}, {turn, 30}});
+  const journal::LogSummary summary = recovered_.summary();
+  recovered_.revoke();
+  recovered_.resume(summary);
+  EXPECT_EQ(recovered_.log_bytes(), 137U);
+  replay({{snapshot, 100}, {checkpoint_end, 0}});
+  recovered_.recovered();
+  EXPECT_EQ(recovered_.log_bytes(), 230U);
+  expect_due_after(2 * 200 - 30);
+}
+
+TEST_F(CheckpointTest, ALightOneOmitsRowsAndRemindersAndCountsAsGrowth) {
+  tables_.rows.put("a", "key", "value");
+  tables_.reminders.apply("a", {"wake", 50, ""});
+  tables_.positions.add_logged(journal::SourcePosition{7, 0, 4});
+  checkpoint_.begin_light({});
+  ASSERT_TRUE(checkpoint_.try_end_light());
+  EXPECT_EQ(log_.body<journal::CheckpointPart>(2).sources.size(), 1U);
+  EXPECT_EQ(log_.body<journal::LightEnd>(3).begin.value, 1U);
+  EXPECT_EQ(checkpoint_.bytes() + checkpoint_.bytes_since_light(), 0U);
+  EXPECT_EQ(checkpoint_.log_bytes(), appender_.total_bytes());
+}
+
 TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCommits) {
   checkpoint_.begin();
   ASSERT_TRUE(checkpoint_.try_end());

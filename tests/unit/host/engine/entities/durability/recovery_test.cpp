@@ -56,6 +56,32 @@ TEST_F(RecoveryPart, AnUnknownEventStopsItsEntityAndAForeignIdIsNamed) {
   EXPECT_TRUE(recovery.misplaced().starts_with("this shard holds the state of entity -b"));
 }
 
+struct ResumedRecoveryPart : RecoveryPart {
+  ResumedRecoveryPart() {
+    journal::StoreMark mark;
+    mark.resume = {journal::Sequence{5}, context.journal->light_settings()};
+    states.store_opened(mark);
+  }
+  void begin_at(std::uint64_t sequence) {
+    recovery.replay(turn,
+                    {{.sequence = journal::Sequence{sequence}, .kind = journal::RecordKind::light_begin},
+                     journal::LightBegin{}});
+  }
+};
+
+TEST_F(ResumedRecoveryPart, AForeignIdIsFoundInTheStore) {
+  const journal::StoredState stored{"-b", 1, 1, "X"};
+  ASSERT_TRUE(store.content.write(context.journal->log_shard(), {{&stored, 1}}, {}));
+  begin_at(5);
+  EXPECT_TRUE(recovery.misplaced().starts_with("this shard holds the state of entity -b"));
+}
+
+TEST_F(ResumedRecoveryPart, ALightCheckpointThatTheStoreLacksIsNoBase) {
+  begin_at(6);
+  EXPECT_FALSE(recovery.has_found_all(turn));
+  EXPECT_NE(store.discarded, "");
+}
+
 TEST_F(RecoveryPart, AShardThatClosesDuringItsRecoveryMakesNoEntityAndDoesNotOpen) {
   context.flags().is_closing = true;
   replay("a", 1, "x");

@@ -1,0 +1,122 @@
+// Goal: ordinary events do not cost as much as a shard's state, and a failed read of the store is never a
+// missing row. Method: hosts that are run by hand on both logs, with a budget of a few rows.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/host/engine/read_ahead_hosts.hpp"
+
+namespace shoal::engine::read_ahead_test {
+namespace {
+
+class LargeShardTest : public ReadAheadTest {
+ protected:
+  static constexpr int row_count = 30;
+
+  LargeShardTest() {
+    light_checkpoint_bytes_ = 50'000;
+    policy_.row_budget = std::make_shared<RowBudget>(1'000);
+  }
+
+  Host& start_filled() {
+    Host& host = start_owner(tally_);
+    for (int key = 0; key < row_count; ++key) ask(host, "a", "put " + std::to_string(key));
+    fill(host, 200);
+    return host;
+  }
+  // Grows the owner's log until the store has a light checkpoint that follows all records so far.
+  void await_resume_point(Host& owner, MemoryStates& states) {
+    const std::uint64_t last = journal_of(owner).appended();
+    for (int id = 0;
+         states.mark(log_shard()).value().value_or(journal::StoreMark{}).resume.begin.value <= last; ++id) {
+      ASSERT_LT(id, 100);
+      ask(owner, "padding" + std::to_string(id), "+" + std::string(10'000, 'x'));
+      pass(300);
+    }
+  }
+  // Returns how often the host reads the log for that.
+  std::uint64_t recover(Host& host) {
+    const std::uint64_t before = log_reads(host);
+    open(host);
+    EXPECT_EQ(ask(host, "large7").size(), 10'000U);
+    return log_reads(host) - before;
+  }
+  void expect_all_rows(Host& host) {
+    const std::string before = ask(host, "a");
+    for (int key = 0; key <= row_count; ++key) ask(host, "a", "get " + std::to_string(key));
+    EXPECT_EQ(ask(host, "a"), before + std::string(row_count, 'y') + "n");
+  }
+
+  const Tally& tally_ = generations_.emplace_back(
+      Tally::Options{.name = "rows", .has_handlers = false, .fails_after = "!", .has_rows = true});
+};
+
+TEST_P(LargeShardTest, ARestartAndAFailedTurnReadOnlyTheTailOfTheLog) {
+  Host& first = start_filled();
+  await_resume_point(first, *first.states);
+  ask(first, "large8", "+tail");
+  stop(first);
+  Host& second = start(tally_, first.states);
+  const std::uint64_t restart_reads = recover(second);
+  EXPECT_LT(journal_of(second).log().total_bytes(), 200'000U);
+  std::uint64_t failure_reads = log_reads(second);
+  ask(second, "large8", "+!");
+  EXPECT_EQ(ask(second, "large8"), std::string(10'000, 'x') + "tail");
+  failure_reads = log_reads(second) - failure_reads;
+  expect_all_rows(second);
+  stop(second);
+
+  Host& cold = start(tally_);
+  const std::uint64_t cold_reads = recover(cold);
+  expect_all_rows(cold);
+  EXPECT_LT(3 * restart_reads, cold_reads);
+  EXPECT_LT(3 * failure_reads, cold_reads);
+  EXPECT_GT(failure_reads, 0U);
+}
+
+TEST_P(LargeShardTest, AStandbyFollowsLightCheckpointsAndRestartsAtOne) {
+  Host& owner = start_filled();
+  Host& before = start_reader(tally_);
+  await_resume_point(owner, *before.states);
+  stop(before);
+  erase(owner, "large8");
+  Host& after = start_reader(tally_, before.states);
+  catch_up(after);
+  close(owner);
+  recover(after);
+  EXPECT_TRUE(shard_of(after).states().is_resumed());
+  EXPECT_EQ(ask(after, "large8"), "");
+  expect_all_rows(after);
+}
+
+TEST_P(LargeShardTest, AFailedReadThatTheHandlerCatchesIsNeitherAMissingRowNorAFailure) {
+  Host& host = start_filled();
+  run_until([&] { return journal_of(host).rows().bytes() < 1'000; });
+  host.states->fails_row_reads = true;
+  for (int key = 0; host.states->dropped == 0; ++key) {
+    ASSERT_LT(key, row_count);
+    ask(host, "a", "get " + std::to_string(key));
+  }
+  run_until([&] { return shard_of(host).is_open(); });
+  EXPECT_THAT(ask(host, "a"), testing::Each('y'));
+  const auto& letters = host.group->lane(*host.type, the_shard).counters().message_dead_letters_by_reason;
+  EXPECT_EQ(letters[static_cast<std::size_t>(DeadLetterReason::turn_failed)], 0U);
+  expect_all_rows(host);
+}
+
+TEST_P(LargeShardTest, AClaimDoesNotRewriteIt) {
+  checkpoint_bytes_ = 64 * 1024;
+  Host& owner = start_filled();
+  checkpoint(owner);
+  const journal::Sequence begin = journal_of(owner).checkpoint().last_begin();
+  close(owner);
+  Host& cold = start(tally_);
+  recover(cold);
+  pass(1'000);
+  EXPECT_EQ(journal_of(cold).checkpoint().last_begin(), begin);
+  expect_all_rows(cold);
+}
+
+INSTANTIATE_TEST_SUITE_P(Stored, LargeShardTest, testing::ValuesIn(with_stores), name_of);
+
+}  // namespace
+}  // namespace shoal::engine::read_ahead_test

@@ -1,0 +1,116 @@
+// Goal: the store's rows are an ordered map, its filters hide nothing, and a loss is an error. Method: random
+// writes and scans against a std::map, in memtables and in files; and files that are changed or cut.
+#include <map>
+#include <random>
+
+#include "journal/store/store_codec.hpp"
+#include "tests/store_order.hpp"
+#include "tests/unit/journal/store/rocks_store_fixture.hpp"
+
+namespace shoal::journal::rocks_test {
+namespace {
+
+class RocksRowsTest : public RocksStateStoreTest {
+ protected:
+  RocksRowsTest() { open(); }
+  void write_rows(const std::vector<RowWrite>& rows, LogShard shard = stored_shard) {
+    EXPECT_TRUE(store_->write(shard, {.rows = rows}, mark_at(5)));
+  }
+  std::optional<std::string> row(LogShard shard = stored_shard) {
+    return store_->read_row(shard, key_).value();
+  }
+
+  const std::string key_ = std::string(row_prefix_bytes, 'k');
+  const LogShard next_shard_{stored_shard.type, ShardId(4)};
+};
+
+TEST_F(RocksRowsTest, ReadsAndScansAreAsInAMap) {
+  std::mt19937 random(20270103);
+  const auto some_key = [&random](std::size_t prefix) {
+    std::string key(row_prefix_bytes, "\0abc\xff"[prefix % 5]);
+    for (std::size_t left = random() % 3; left > 0; --left) key += "\0k\xff"[random() % 3];
+    return key;
+  };
+  std::map<std::string, std::string> model;
+  for (int round = 0; round < 3'000; ++round) {
+    RowWrite next{some_key(random() % 3 * 2), std::to_string(round)};  // two prefixes have no rows
+    if (random() % 3 == 0) next.value.reset();
+    write_rows({next});
+    write_rows({{some_key(random()), "of another shard"}}, next_shard_);
+    model.erase(next.key);
+    if (next.value) model[next.key] = *next.value;
+    if (round % 500 == 30) open();  // flushes the memtable to a file
+
+    const std::size_t prefix = random();
+    RowScan scan{some_key(prefix), some_key(random() % 2 == 0 ? prefix : random()), random() % 2 == 0,
+                 1 + random() % 20, 1 + random() % 200};
+    if (scan.to < scan.from) scan.to.swap(scan.from);
+    const ScannedRows found = store_->scan_rows(stored_shard, scan).value();
+    const ScannedRows expected = scan_of(model, scan);
+    const auto is_same = [](const auto& one, const auto& other) {
+      return one.key == other.key && one.value == other.value;
+    };
+    ASSERT_TRUE(std::ranges::equal(found.rows, expected.rows, is_same)) << round;
+    ASSERT_TRUE(found.is_end ? expected.is_end : !found.rows.empty()) << round;
+    ASSERT_EQ(store_->read_row(stored_shard, scan.from).value(),
+              model.contains(scan.from) ? std::optional(model[scan.from]) : std::nullopt);
+  }
+}
+
+TEST_F(RocksRowsTest, RowsAreDroppedWithTheirShardOrBeforeABatch) {
+  write({state("a", 1, "x")}, 5);
+  for (const LogShard& shard : {stored_shard, next_shard_}) write_rows({{key_, "old"}}, shard);
+  const RowWrite later{key_ + "2", "new"};
+  ASSERT_TRUE(store_->write(stored_shard, {.rows = {&later, 1}, .drops_rows = true}, mark_at(6)));
+  EXPECT_FALSE(row());
+  EXPECT_EQ(store_->read_row(stored_shard, later.key).value(), "new");
+  EXPECT_EQ(bytes_of("a"), "x");
+  ASSERT_TRUE(store_->drop(stored_shard));
+  EXPECT_TRUE(store_->scan_rows(stored_shard, {"a", "z"}).value().rows.empty());
+  EXPECT_EQ(row(next_shard_), "old");
+}
+
+TEST_F(RocksRowsTest, ADamagedRowIsAnError) {
+  write_rows({{key_, "value"}});
+  plant(rows_begin(stored_shard) + key_, row_value("another key", "value"));
+  const auto read = store_->read_row(stored_shard, key_);
+  const auto scanned = store_->scan_rows(stored_shard, {"a", "z"});
+  ASSERT_FALSE(read || scanned);
+  EXPECT_EQ(read.error().code, ErrorCode::refused);
+  EXPECT_EQ(scanned.error().code, ErrorCode::refused);
+}
+
+TEST_F(RocksRowsTest, FiltersPassAllStoredIdsAndFewOthers) {
+  const auto passed = [this](const std::string& prefix) {
+    int count = 0;
+    for (int id = 0; id < 500; ++id) count += store_->may_have(stored_shard, prefix + std::to_string(id));
+    return count;
+  };
+  for (int id = 0; id < 500; ++id) write({state("in" + std::to_string(id), 1, "x")}, 5);
+  EXPECT_EQ(passed("in"), 500);
+  open();
+  EXPECT_EQ(passed("in"), 500) << "with a cold cache";
+  bytes_of("in0");
+  EXPECT_EQ(passed("in"), 500);
+  EXPECT_LT(passed("out"), 50);
+}
+
+TEST_F(RocksRowsTest, WritesThatAReopeningHasLostAreNotMissingRows) {
+  write({state("a", 1, "x")}, 4);
+  write({state("a", 1, "x")}, 4, next_shard_);
+  open();
+  EXPECT_EQ(through(next_shard_), 4U);
+  write_rows({{key_, "value"}});
+  {
+    const FileSizeLimit limit(0);
+    EXPECT_FALSE(store_->write(stored_shard, {}, mark_at(6)));
+    for (const auto& log : files(".log")) std::filesystem::resize_file(log, 0);
+  }
+  EXPECT_FALSE(store_->read_row(stored_shard, key_).has_value());
+  EXPECT_FALSE(store_->scan_rows(stored_shard, {"a", "z"}).has_value());
+  EXPECT_TRUE(store_->may_have(stored_shard, "b"));
+  EXPECT_EQ(bytes_of("a", next_shard_), "x");
+}
+
+}  // namespace
+}  // namespace shoal::journal::rocks_test
