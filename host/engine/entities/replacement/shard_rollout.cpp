@@ -171,6 +171,8 @@ ShardRollout::Outcome ShardRollout::write_checkpoint(const Turn& turn) {
     }
     return become_idle(turn.steady_now_ns());
   }
+  // A checkpoint that cannot begin must not pass for one that has ended. The shard is about to be rebuilt.
+  if (needs_.context.journal->store().has_failed()) return Outcome::waits;
   Checkpoint& checkpoint = needs_.context.journal->checkpoint();
   if (step_ == Step::earlier_checkpoint) {
     if (checkpoint.is_under_way())
