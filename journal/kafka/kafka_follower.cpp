@@ -99,7 +99,7 @@ void KafkaFollower::refresh(Log& log, std::int64_t now_ns, std::optional<Offset>
   if (end && !log.probe->end) log.probe->end = log.end;
   const bool is_turn_over = ++log.refreshes >= refreshes_per_fetch;
   if (log.is_at_end ? is_turn_over || !end : is_turn_over && !to_fetch_.empty()) stop_fetch(log);
-  if (log.probe->end && log.next >= *log.probe->end) return reach_end(log);
+  if (log.probe->end && log.next >= *log.probe->end && !log.awaits_anchor()) return reach_end(log);
   if (std::exchange(log.is_held, false)) shared_.topics.resume(log.place);
   want_fetch(log);
 }

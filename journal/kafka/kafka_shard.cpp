@@ -409,10 +409,9 @@ void KafkaShard::begin_read() {
   if (followed && followed->next() <= command.first && *followed->next_offset() >= command.start) {
     reading_->chain = *followed;
     reading_->expected = *followed->next_offset();
-    return;
   }
   std::optional<KafkaChain> resumed = KafkaChain::resume(journal_, shard_, command.bookmark);
-  if (resumed && resumed->next() <= command.first && resumed->anchor() >= command.start)
+  if (resumed && resumed->next() <= command.first && resumed->anchor() >= reading_->expected)
     unverified_ = std::move(resumed);
 }
 
