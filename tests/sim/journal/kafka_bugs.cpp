@@ -144,7 +144,10 @@ const char* name_of(KafkaBug bug) {
                                 "acknowledges_early",
                                 "commits_failures",
                                 "fails_at_foreign_records",
-                                "voids_copied_records"};
+                                "voids_copied_records",
+                                "trusts_bookmarks",
+                                "deletes_below_light",
+                                "recovers_from_light"};
   return names[static_cast<std::size_t>(bug)];
 }
 

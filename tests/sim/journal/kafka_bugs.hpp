@@ -24,13 +24,18 @@ enum class KafkaBug : std::uint8_t {
   commits_failures,            // what was not written is taken for written
   fails_at_foreign_records,    // a foreign record is taken for damage
   voids_copied_records,        // records that do not fit their offsets are void, so that a copy looks empty
+  // The remaining bugs need light checkpoints.
+  trusts_bookmarks,     // a bookmark's anchor is believed to be there
+  deletes_below_light,  // a light checkpoint frees the log
+  recovers_from_light,  // a light checkpoint is the base of a recovery without a store
 };
 
 inline constexpr std::array all_kafka_bugs = {
     KafkaBug::answers_without_rule, KafkaBug::takes_unknown_as_committed, KafkaBug::takes_stale_decisions,
     KafkaBug::believes_own_claim,   KafkaBug::reads_before_claiming,      KafkaBug::deletes_below_void,
     KafkaBug::acknowledges_early,   KafkaBug::commits_failures,           KafkaBug::fails_at_foreign_records,
-    KafkaBug::voids_copied_records,
+    KafkaBug::voids_copied_records, KafkaBug::trusts_bookmarks,           KafkaBug::deletes_below_light,
+    KafkaBug::recovers_from_light,
 };
 
 const char* name_of(KafkaBug bug);

@@ -109,6 +109,11 @@ void MemoryClient::fetch(KafkaPlace place, std::optional<Offset> from) {
   fetches_[place.value] = {is_there ? wanted : low};
 }
 
+std::optional<Offset> MemoryClient::take_lowest_fetched(std::uint32_t partition) {
+  const auto lowest = lowest_fetched_.extract(partition);
+  return lowest ? std::optional(Offset(lowest.mapped())) : std::nullopt;
+}
+
 bool MemoryClient::fetch_some(std::uint32_t partition, KafkaEvents& events) {
   bool came = false;
   for (std::uint64_t left = 1 + chance_.below(4); left > 0; --left) {
@@ -125,7 +130,10 @@ bool MemoryClient::fetch_some(std::uint32_t partition, KafkaEvents& events) {
     if (is_at_end) return came;
     const std::int64_t offset = fetch.next++;
     fetch.is_end_reported = false;
-    const std::string message = kafka_.at(partition, offset);
+    std::int64_t& lowest = lowest_fetched_.try_emplace(partition, offset).first->second;
+    lowest = std::min(lowest, offset);
+    const auto forged = forged_.extract(partition);
+    const std::string message = forged ? forged.mapped() : kafka_.at(partition, offset);
     events.fetched(KafkaPlace(partition), Offset(offset), message);
     came = true;
   }

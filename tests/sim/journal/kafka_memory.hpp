@@ -95,7 +95,10 @@ class MemoryClient final : public journal::KafkaTopics {
   bool has_under_way() const;
   // Whether a message has overtaken one of its partition on another connection.
   bool has_overtaken() const { return has_overtaken_; }
-  // These two functions are for planted bugs.
+  // Returns the lowest offset that has been fetched since the last call, if any.
+  std::optional<Offset> take_lowest_fetched(std::uint32_t partition);
+  // These three functions are for planted bugs.
+  void forge_next(std::uint32_t partition, std::string message) { forged_[partition] = std::move(message); }
   void alternate_producers() { alternates_ = true; }
   void lose_next(std::uint32_t partition) { to_lose_.insert(partition); }
   // A poll may find something.
@@ -133,6 +136,8 @@ class MemoryClient final : public journal::KafkaTopics {
   std::vector<Notice> notices_;
   std::map<journal::KafkaProducer, std::int64_t> served_;
   std::set<std::uint32_t> to_lose_;
+  std::map<std::uint32_t, std::string> forged_;  // replaces the next fetched message
+  std::map<std::uint32_t, std::int64_t> lowest_fetched_;
   bool alternates_ = false;
   bool has_overtaken_ = false;
 };

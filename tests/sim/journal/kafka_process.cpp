@@ -30,6 +30,11 @@ std::string in_one_state(const Texts& texts) {
 
 LogShard list_shard(std::uint32_t shard) { return {type_number(type_name), ShardId(shard)}; }
 
+std::optional<Offset> anchor_of(std::uint32_t shard, const LightMark& mark) {
+  const auto chain = KafkaChain::resume(JournalId{7}, list_shard(shard), mark.bookmark);
+  return chain ? std::optional(chain->anchor()) : std::nullopt;
+}
+
 }  // namespace
 
 KafkaProcess::KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::uint64_t owner)
@@ -84,20 +89,67 @@ void KafkaProcess::step(KafkaStep step, std::uint32_t number) {
     case KafkaStep::end_checkpoint:
       end_checkpoint(number);
       return;
+    case KafkaStep::light_checkpoint:
+      return append_light(number);
     case KafkaStep::read_again:
       if (shard.reads > 0) return;
-      ++shard.reads;
-      shard.read = {};
-      return log_->read(list_shard(number), Sequence(1));
+      shard.start = draw_start(number);
+      // A store is never ahead of its owner's commits.
+      if (shard.start.read.next > shard.committed) shard.start = {};
+      shard.read = shard.start.read;
+      return read(number);
     default:
       shard.phase = Phase::closing;
       return log_->close(list_shard(number));
   }
 }
 
+LightMark KafkaProcess::draw_start(std::uint32_t number) {
+  client_->take_lowest_fetched(number);
+  if (world_.foreign == nullptr) return world_.marks[number].draw(world_.chance, {});
+  LightMark start = world_.marks[number].draw(world_.chance, world_.foreign->marks);
+  const std::optional<Offset> anchor = anchor_of(number, start);
+  const bool is_foreign = std::ranges::count(world_.foreign->marks, start.bookmark, &LightMark::bookmark) > 0;
+  if (world_.bug == KafkaBug::trusts_bookmarks && anchor && is_foreign &&
+      anchor->value >= world_.kafka.low(number) && anchor->value < world_.kafka.end(number))
+    client_->forge_next(number, world_.foreign->kafka.at(0, anchor->value));
+  if (world_.bug == KafkaBug::recovers_from_light) start.read.texts.clear();
+  return start;
+}
+
+void KafkaProcess::check_fetched(std::uint32_t number, const LightMark& start) {
+  const std::optional<Offset> anchor = anchor_of(number, start);
+  const std::optional<Offset> lowest = client_->take_lowest_fetched(number);
+  if (!start.is_valid || !anchor || !lowest || anchor->value < world_.kafka.low(number)) return;
+  if (lowest == anchor) ++world_.resumed;
+  if (lowest < anchor && !world_.may_hide_anchors && !world_.is_copy)
+    world_.oracles[number].breach("a message before a valid bookmark is fetched");
+}
+
+void KafkaProcess::read(std::uint32_t number) {
+  Shard& shard = shards_[number];
+  ++shard.reads;
+  shard.read.first = 0;
+  shard.read.has_later_checkpoint = false;
+  log_->read(list_shard(number),
+             {Sequence(std::max<std::uint64_t>(shard.read.next, 1)), shard.start.bookmark});
+}
+
+void KafkaProcess::append_light(std::uint32_t number) {
+  Shard& shard = shards_[number];
+  if (shard.light) return;
+  shard.light.emplace().bookmark = log_->bookmark(list_shard(number));
+  shard.light->read.texts = shard.texts;
+  shard.light->read.next = shard.next;
+  put(shard, number, LightEnd{put(shard, number, LightBegin{})});
+}
+
 void KafkaProcess::read_ahead(std::uint32_t number) {
   LogFollower& follower = *log_->follower();
-  if (readers_.try_emplace(number).second) follower.follow(type_name, ShardId(number));
+  if (!readers_.contains(number)) {
+    const LogReader& reader = readers_.try_emplace(number, draw_start(number)).first->second;
+    follower.follow(type_name, ShardId(number), reader.start().from());
+  }
   if (world_.chance.once_in(16)) knows_ends_ = !knows_ends_;
   if (world_.chance.once_in(2)) follower.refresh(0);
   while (!world_.chance.once_in(6)) {
@@ -105,7 +157,8 @@ void KafkaProcess::read_ahead(std::uint32_t number) {
     if (!followed) return;
     const std::uint32_t of = followed->shard.shard.value;
     if (followed->problem.empty()) {
-      readers_.at(of).take(*followed, world_.oracles[of]);
+      readers_.at(of).take(*followed, world_.oracles[of], world_.marks[of]);
+      check_fetched(of, readers_.at(of).start());
       continue;
     }
     write_trace("stops reading ahead: " + followed->problem);
@@ -120,7 +173,9 @@ void KafkaProcess::claim(std::uint32_t number, KafkaStep how) {
   Shard& shard = shards_[number];
   shard = {};
   shard.phase = Phase::claiming;
-  if (const auto reader = readers_.extract(number)) shard.read = reader.mapped().read();
+  const auto reader = readers_.extract(number);
+  shard.start = reader ? reader.mapped().start() : draw_start(number);
+  shard.read = reader ? reader.mapped().read() : shard.start.read;
   log_->follower()->hand_over(list_shard(number));
   std::vector<Decision>& decisions = world_.decisions;
   if (how == KafkaStep::claim_late && !decisions.empty()) {
@@ -130,7 +185,8 @@ void KafkaProcess::claim(std::uint32_t number, KafkaStep how) {
     shard.decision = decisions.back();
   }
   const bool is_asked = world_.bug != KafkaBug::takes_stale_decisions;
-  log_->claim({type_name, ShardId(number), is_asked ? shard.decision : std::nullopt});
+  log_->claim(
+      {type_name, ShardId(number), is_asked ? shard.decision : std::nullopt, 0, shard.start.bookmark});
 }
 
 Sequence KafkaProcess::put(Shard& shard, std::uint32_t number, const RecordBody& body) {
@@ -174,15 +230,15 @@ void KafkaProcess::claimed(const Claimed& outcome) {
   shard.phase = Phase::reading;
   shard.epoch = outcome.epoch.value;
   shard.next = outcome.next.value;
+  shard.committed = shard.next - 1;
   ++world_.owners;
   world_.note(outcome.epoch.value);
   world_.note(outcome.next.value);
   write_trace("owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) + " from " +
               std::to_string(shard.next));
   if (!world_.is_copy) world_.oracles[number].claimed(shard.epoch, number_, shard.decision);
-  shard.reads = 1;
   if (shard.read.next > 0) ++world_.continued;
-  log_->read(outcome.shard, Sequence(std::max<std::uint64_t>(shard.read.next, 1)));
+  read(number);
 }
 
 void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
@@ -202,6 +258,13 @@ void KafkaProcess::committed(const Committed& outcome) {
   write_trace("counts in shard " + std::to_string(outcome.shard.shard.value) + " through " +
               std::to_string(outcome.through.value));
   world_.oracles[outcome.shard.shard.value].committed(outcome.epoch.value, outcome.through.value);
+  const std::uint32_t number = outcome.shard.shard.value;
+  shards_[number].committed = outcome.through.value;
+  std::optional<LightMark>& light = shards_[number].light;
+  if (!light || light->read.next > outcome.through.value) return;
+  if (world_.bug == KafkaBug::deletes_below_light)
+    world_.kafka.delete_before(number, anchor_of(number, *light)->value);
+  world_.marks[number].all.push_back(*std::exchange(light, std::nullopt));
 }
 
 void KafkaProcess::failed(const Failed& outcome) {
@@ -225,6 +288,9 @@ void KafkaProcess::read_chunk(const ReadChunk& chunk) {
 void KafkaProcess::read_end(const ReadEnd& outcome) {
   Shard& shard = shards_[outcome.shard.shard.value];
   --shard.reads;
+  check_fetched(outcome.shard.shard.value, shard.start);
+  if (shard.read.has_later_checkpoint)
+    world_.oracles[outcome.shard.shard.value].breach("a read begins before the last checkpoint");
   if (!world_.is_copy) world_.oracles[outcome.shard.shard.value].read(shard.epoch, shard.read.texts);
   if (shard.phase != Phase::reading) return;
   shard.phase = Phase::open;

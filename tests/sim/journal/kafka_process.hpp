@@ -17,6 +17,12 @@
 
 namespace shoal::sim {
 
+// The first shard of another world with the same journal id, as after a restore from a backup.
+struct KafkaHistory {
+  MemoryKafka kafka{1};
+  std::vector<LightMark> marks{};
+};
+
 // What the processes of a world share.
 struct KafkaSharedState {
   MemoryKafka& kafka;
@@ -28,8 +34,12 @@ struct KafkaSharedState {
   std::ostream* trace = nullptr;
   std::uint64_t hash = 0xcbf29ce484222325U;
   std::uint64_t owners = 0;
-  std::uint64_t continued = 0;  // claims of shards that had been read ahead
-  bool is_copy = false;         // epochs are no longer those that the oracles know
+  std::uint64_t continued = 0;                    // claims of shards that had been read ahead
+  bool is_copy = false;                           // epochs are no longer those that the oracles know
+  std::vector<LightMarks> marks{oracles.size()};  // of each shard
+  const KafkaHistory* foreign = nullptr;
+  bool may_hide_anchors = false;  // a fault may make a log ignore a valid bookmark
+  std::uint64_t resumed = 0;      // reads that have started at a bookmark
 
   void note(std::uint64_t number) { hash = (hash ^ number) * 0x100000001b3U; }
 };
@@ -43,6 +53,7 @@ enum class KafkaStep : std::uint8_t {
   checkpoint,  // begin and end in one commit
   begin_checkpoint,
   end_checkpoint,
+  light_checkpoint,
   read_again,
   close,
 };
@@ -76,10 +87,13 @@ class KafkaProcess final : private journal::LogListener {
     std::optional<journal::Decision> decision;
     std::uint64_t epoch = 0;
     std::uint64_t next = 0;
+    std::uint64_t committed = 0;
     Texts texts;                         // with those that do not count yet
     ReadTexts read;                      // so far
     std::uint64_t reads = 0;             // under way
     std::optional<std::uint64_t> begun;  // a checkpoint
+    LightMark start;                     // of the claim, or of the last read
+    std::optional<LightMark> light;      // appended, and not committed yet
   };
 
   void claimed(const journal::Claimed& outcome) override;
@@ -93,6 +107,10 @@ class KafkaProcess final : private journal::LogListener {
   void disk_has_space() override {}
 
   void claim(std::uint32_t shard, KafkaStep how);
+  LightMark draw_start(std::uint32_t shard);
+  void check_fetched(std::uint32_t shard, const LightMark& start);
+  void read(std::uint32_t shard);
+  void append_light(std::uint32_t shard);
   void append_text(std::uint32_t shard);
   void begin_checkpoint(std::uint32_t shard);
   void end_checkpoint(std::uint32_t shard);

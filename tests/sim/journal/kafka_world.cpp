@@ -17,6 +17,8 @@ KafkaWorld::KafkaWorld(const KafkaPlan& plan, Chance& chance)
       kafka_(plan.shards),
       oracles_(plan.shards, LogOracle(breaches_)),
       shared_state_{kafka_, chance, oracles_, decisions_, plan.bug, plan.has_early_ends, plan.trace} {
+  shared_state_.foreign = plan.foreign;
+  shared_state_.may_hide_anchors = plan.has_early_ends || plan.has_undeletions;
   while (processes_.size() < plan.processes) start_process();
 }
 
@@ -80,7 +82,10 @@ void KafkaWorld::step(KafkaProcess& process, std::uint32_t shard) {
   constexpr std::array steps = {append,     append,           append,         append,     commit,
                                 commit,     commit,           append,         commit,     checkpoint,
                                 read_again, begin_checkpoint, end_checkpoint, checkpoint, append};
-  process.step(chance_.once_in(60) ? close : steps[chance_.below(steps.size())], shard);
+  KafkaStep next = chance_.once_in(60) ? close : steps[chance_.below(steps.size())];
+  const bool is_checkpoint = next == checkpoint || next == end_checkpoint;
+  if (plan_.has_light_checkpoints && is_checkpoint && !chance_.once_in(10)) next = light_checkpoint;
+  process.step(next, shard);
 }
 
 void KafkaWorld::act() {
@@ -159,7 +164,9 @@ bool KafkaWorld::opens_copy(KafkaProcess& process, std::uint32_t shard, const Te
     return true;
   }
   if (start == low) breaches_.push_back("a copy with the same offsets is refused");
-  if (kafka_.low(shard) != start || kafka_.end(shard) != end)
+  // A copy whose only checkpoint is unfinished looks truncated, which a claim finds out after it is written.
+  const bool may_have_claim = low == 0 && plan_.has_light_checkpoints;
+  if (kafka_.low(shard) != start || kafka_.end(shard) > end + (may_have_claim ? 1 : 0))
     breaches_.push_back("a refused copy was changed");
   return false;
 }
@@ -186,6 +193,7 @@ KafkaRun KafkaWorld::run() {
   }
   if (breaches_.empty() && plan_.ends_with_copy) run.copies_refused = claim_copies();
   run.continued = shared_state_.continued;
+  run.resumed = shared_state_.resumed;
   run.breaches = breaches_;
   return run;
 }
@@ -206,9 +214,17 @@ KafkaPlan kafka_plan_of(std::uint64_t seed, std::ostream* trace) {
   return plan;
 }
 
+KafkaHistory foreign_history() {
+  SeededChance chance(0);
+  KafkaWorld world({.has_light_checkpoints = true, .first_process = kafka_processes_max + 10}, chance);
+  world.run();
+  return world.history();
+}
+
 }  // namespace
 
 KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
+  if (bug >= KafkaBug::trusts_bookmarks) return run_kafka_seed_with_bookmarks(seed, bug, trace);
   SeededChance chance(seed);
   KafkaPlan plan = kafka_plan_of(seed, trace);
   plan.bug = bug;
@@ -219,6 +235,17 @@ KafkaRun run_kafka_seed_with_readers(std::uint64_t seed, std::ostream* trace) {
   SeededChance chance(seed);
   KafkaPlan plan = kafka_plan_of(seed, trace);
   plan.has_readers = true;
+  return KafkaWorld(plan, chance).run();
+}
+
+KafkaRun run_kafka_seed_with_bookmarks(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
+  static const KafkaHistory foreign = foreign_history();
+  SeededChance chance(seed);
+  KafkaPlan plan = kafka_plan_of(seed, trace);
+  plan.has_readers = seed % 13 < 6;
+  plan.has_light_checkpoints = true;
+  plan.foreign = &foreign;
+  plan.bug = bug;
   return KafkaWorld(plan, chance).run();
 }
 

@@ -27,6 +27,9 @@ struct KafkaPlan {
   bool has_foreign_records = false;
   bool ends_with_copy = false;
   bool has_readers = false;  // processes read ahead in the shards that they do not own
+  bool has_light_checkpoints = false;
+  const KafkaHistory* foreign = nullptr;  // supplies wrong bookmarks
+  std::uint32_t first_process = 1;
   KafkaBug bug = KafkaBug::none;
   std::ostream* trace = nullptr;
 };
@@ -39,12 +42,14 @@ struct KafkaRun {
   std::uint64_t deleted = 0;  // messages below checkpoints
   std::uint64_t copies_refused = 0;
   std::uint64_t continued = 0;  // claims of shards that had been read ahead
+  std::uint64_t resumed = 0;    // reads that have started at a bookmark
 };
 
 class KafkaWorld {
  public:
   KafkaWorld(const KafkaPlan& plan, Chance& chance);
   KafkaRun run();
+  KafkaHistory history() const { return {kafka_, shared_state_.marks.front().all}; }
 
  private:
   void act();
@@ -69,11 +74,12 @@ class KafkaWorld {
   std::vector<journal::Decision> decisions_;
   KafkaSharedState shared_state_;
   std::vector<std::unique_ptr<KafkaProcess>> processes_;
-  std::uint32_t next_process_ = 1;
+  std::uint32_t next_process_ = plan_.first_process;
 };
 
 // The plan of a seed. `trace` gets what happens.
 KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace = nullptr);
 KafkaRun run_kafka_seed_with_readers(std::uint64_t seed, std::ostream* trace = nullptr);
+KafkaRun run_kafka_seed_with_bookmarks(std::uint64_t seed, KafkaBug bug = {}, std::ostream* trace = nullptr);
 
 }  // namespace shoal::sim

@@ -52,6 +52,22 @@ TEST(KafkaWorld, ReadersBelieveOnlyWhatLaterOwnersRecover) {
   EXPECT_GT(continued, seeds_of_a_run() / 8);
 }
 
+TEST(KafkaWorld, BookmarksSaveReadingAndChangeNoResult) {
+  if (const auto seed = seed_to_trace()) {
+    const KafkaRun run = run_kafka_seed_with_bookmarks(*seed, KafkaBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t resumed = 0;
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 4)) {
+    const KafkaRun run = run_kafka_seed_with_bookmarks(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    resumed += run.resumed;
+  }
+  std::cout << resumed << " reads from a bookmark\n";
+  EXPECT_GT(resumed, seeds_of_a_run() / 4);
+}
+
 TEST(KafkaWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= seeds_to_replay(); ++seed) {
     const KafkaRun once = run_kafka_seed(seed, KafkaBug::none);

@@ -84,6 +84,7 @@ class SpoiledFile final : public File {
       : disk_(disk), path_(std::move(path)), file_(std::move(file)) {}
 
   Result<std::size_t> read_at(std::uint64_t at, std::span<char> to) override {
+    if (disk_.on_read) disk_.on_read(path_, at);
     return file_->read_at(at, to);
   }
   Result<void> write_at(std::uint64_t at, std::string_view bytes) override {
@@ -214,7 +215,10 @@ const char* name_of(LogBug bug) {
                                 "commits_ahead",
                                 "skips_sync",
                                 "reuses_unsynced",
-                                "reuses_too_early"};
+                                "reuses_too_early",
+                                "trusts_bookmarks",
+                                "deletes_below_light",
+                                "recovers_from_light"};
   return names[static_cast<std::size_t>(bug)];
 }
 

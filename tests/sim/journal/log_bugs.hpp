@@ -25,13 +25,18 @@ enum class LogBug : std::uint8_t {
   skips_sync,               // a sync says that it is done, and is not
   reuses_unsynced,          // writes to a segment that is used again before its new name is synced
   reuses_too_early,         // uses a segment again that is no spare yet
+  // The remaining bugs need light checkpoints.
+  trusts_bookmarks,     // a bookmark is believed to precede the wanted records
+  deletes_below_light,  // a light checkpoint frees the log
+  recovers_from_light,  // a light checkpoint is the base of a recovery without a store
 };
 
 inline constexpr std::array all_log_bugs = {
     LogBug::answers_without_rule,    LogBug::checks_before_writing, LogBug::reads_before_claiming,
     LogBug::two_claims_in_one_epoch, LogBug::takes_stale_decisions, LogBug::deletes_below_void,
     LogBug::second_batch_first,      LogBug::commits_ahead,         LogBug::skips_sync,
-    LogBug::reuses_unsynced,         LogBug::reuses_too_early,
+    LogBug::reuses_unsynced,         LogBug::reuses_too_early,      LogBug::trusts_bookmarks,
+    LogBug::deletes_below_light,     LogBug::recovers_from_light,
 };
 
 const char* name_of(LogBug bug);
@@ -45,6 +50,9 @@ class LogDisk : public journal::Storage {
 
   // Whether the look after a sync sees no other owner from now on, whoever there is.
   virtual void blind(bool is_blind) = 0;
+
+  // If set, this is called for each read of a file.
+  std::function<void(const std::string& path, std::uint64_t at)> on_read;
 };
 
 }  // namespace shoal::sim

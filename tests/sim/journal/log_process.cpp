@@ -54,11 +54,51 @@ void LogWorld::Process::run() {
 void LogWorld::Process::recover() {
   if (!open()) return;
   for (std::uint32_t shard = 0; shard < world_.plan_.shards; ++shard) {
+    const Ahead start = draw_start(shard);
+    if (shard == 0) watch_reads(start);  // the other shards share its indexes
+    ahead_.emplace(shard, start);
     claim(shard, Step::claim);
+    disk_->on_read = nullptr;
     if (!shards_[shard].is_owned) {
       oracle(shard).breach("nobody can recover shard " + std::to_string(shard) + " in quiet");
     }
   }
+}
+
+LogWorld::Process::Ahead LogWorld::Process::draw_start(std::uint32_t number) {
+  LightMark mark =
+      world_.marks_[number].draw(world_.chance_, world_.marks_[(number + 1) % world_.plan_.shards].all);
+  if (world_.plan_.bug == LogBug::recovers_from_light) mark.read.texts.clear();
+  std::optional<ReadCursor> cursor = decode_cursor(owner_->log().journal(), log_shard(number), mark.bookmark);
+  if (cursor && world_.plan_.bug == LogBug::trusts_bookmarks) cursor->next = Sequence(mark.read.next);
+  return {LogReader(std::move(mark)), cursor};
+}
+
+// The heads of segments are read in any case.
+void LogWorld::Process::watch_reads(const Ahead& start) {
+  const LightMark& mark = start.reader.start();
+  if (!start.cursor || !mark.is_valid || world_.marks_[0].last_checkpoint >= mark.floor) return;
+  ++world_.resumed_;
+  disk_->on_read = [this, cursor = *start.cursor](const std::string& path, std::uint64_t at) {
+    for (std::uint64_t index = 0; at > 0 && index * world_.plan_.segment_bytes + at < cursor.position.value;
+         ++index) {
+      if (path == segment_path(cursor.volume, index))
+        oracle(0).breach("data before a valid bookmark is read");
+    }
+  };
+}
+
+void LogWorld::Process::append_light(std::uint32_t number) {
+  Shard& shard = shards_[number];
+  if (shard.light) return;
+  if (world_.plan_.bug == LogBug::deletes_below_light && shard.begun.empty())
+    return owner_->end_checkpoint(number, owner_->begin_empty_checkpoint(number));
+  LightMark& mark = shard.light.emplace();
+  mark.read.texts = owner_->texts(number);
+  mark.read.next = owner_->next(number);
+  mark.floor = shard.committed_before + 1;
+  mark.bookmark = owner_->append_light(number);
+  world_.trace(number_, "writes a light checkpoint at " + std::to_string(mark.read.next));
 }
 
 Step LogWorld::Process::draw(std::uint32_t shard) {
@@ -81,12 +121,18 @@ Step LogWorld::Process::draw(std::uint32_t shard) {
                                 Step::append_and_commit,
                                 Step::append,
                                 Step::append_twice};
-  return chance.once_in(24) ? Step::close : steps[chance.below(steps.size())];
+  const Step next = chance.once_in(24) ? Step::close : steps[chance.below(steps.size())];
+  const bool is_checkpoint = next == Step::checkpoint || next == Step::begin_checkpoint;
+  return world_.plan_.has_light_checkpoints && is_checkpoint && !chance.once_in(4) ? Step::light_checkpoint
+                                                                                   : next;
 }
 
 bool LogWorld::Process::step(Step step, std::uint32_t number) {
   Shard& shard = shards_[number];
   const bool may_write = shard.is_owned && !shard.is_closing;
+  std::uint64_t& last_checkpoint = world_.marks_[number].last_checkpoint;
+  if (may_write && (step == Step::checkpoint || step == Step::begin_checkpoint))
+    last_checkpoint = std::max(last_checkpoint, owner_->next(number));
   switch (step) {
     case Step::claim:
     case Step::claim_as_decided:
@@ -120,11 +166,14 @@ bool LogWorld::Process::step(Step step, std::uint32_t number) {
       shard.begun.clear();
       ends_checkpoint_ = true;
       return true;
+    case Step::light_checkpoint:
+      if (may_write) append_light(number);
+      return true;
     case Step::idle:
       return owner_->log().idle().has_value() || !world_.is_disk_sound_;
     case Step::read_again:
       // What is not committed would be read over.
-      return !may_write || !commit() || !shard.is_owned || read(number, {});
+      return !may_write || !commit() || !shard.is_owned || read_again(number);
     case Step::read_ahead:
       read_ahead(number);
       return true;
@@ -147,9 +196,12 @@ bool LogWorld::Process::claim(std::uint32_t number, Step how) {
     world_.disk_->tell(number_, decision->coordinator_epoch);
   }
   const auto ahead = ahead_.extract(number);
-  if (ahead) followed_->unfollow(log_shard(number));
+  if (followed_) followed_->unfollow(log_shard(number));
+  const Ahead start = ahead ? ahead.mapped() : draw_start(number);
+  const std::string bookmark =
+      start.cursor ? encode_cursor(owner_->log().journal(), log_shard(number), *start.cursor) : "";
   const bool is_asked = world_.plan_.bug != LogBug::takes_stale_decisions;
-  const auto outcome = owner_->claim(number, is_asked ? decision : std::nullopt);
+  const auto outcome = owner_->claim(number, is_asked ? decision : std::nullopt, owner_lease_ms, bookmark);
   if (const auto* no = std::get_if<ClaimRefused>(&outcome)) return refused(number, *no);
   const auto& claimed = std::get<Claimed>(outcome);
   Shard& shard = shards_[number];
@@ -159,8 +211,8 @@ bool LogWorld::Process::claim(std::uint32_t number, Step how) {
   world_.trace(number_, "owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) +
                             " from " + std::to_string(claimed.next.value));
   oracle(number).claimed(claimed.epoch.value, number_, decision);
-  if (ahead && ahead.mapped().reader.read().next > 0) ++world_.continued_;
-  return read(number, ahead ? ahead.mapped() : Ahead{});
+  if (start.reader.read().next > 0) ++world_.continued_;
+  return read(number, start);
 }
 
 void LogWorld::Process::read_ahead(std::uint32_t number) {
@@ -169,7 +221,10 @@ void LogWorld::Process::read_ahead(std::uint32_t number) {
         *disk_, owner_->log(),
         FollowedLogs::Options{200, 1'000, [this](const auto& result) { take(result); }});
   }
-  if (ahead_.try_emplace(number).second) followed_->follow({type_name, ShardId(number)}, 0);
+  if (!ahead_.contains(number)) {
+    const Ahead& ahead = ahead_.emplace(number, draw_start(number)).first->second;
+    followed_->follow({type_name, ShardId(number)}, 0, ahead.reader.start().from());
+  }
   followed_->refresh(0);
   if (world_.chance_.once_in(8)) owner_->log().indexes().trim();
   // A claim may come in the middle of a read.
@@ -184,7 +239,7 @@ void LogWorld::Process::take(const FileFollowed& result) {
     return;
   }
   Ahead& ahead = ahead_.at(number);
-  ahead.reader.take(result.followed, oracle(number));
+  ahead.reader.take(result.followed, oracle(number), world_.marks_[number]);
   if (result.cursor) ahead.cursor = result.cursor;
   world_.trace(number_, "has read ahead below " + std::to_string(ahead.reader.read().next));
 }
@@ -221,6 +276,12 @@ bool LogWorld::Process::read(std::uint32_t number, const Ahead& ahead) {
   if (!texts) return read_failed(number, texts.error());
   oracle(number).read(shards_[number].epoch, texts.value());
   return true;
+}
+
+// An owner that has been fenced does not have its successors' records.
+bool LogWorld::Process::read_again(std::uint32_t number) {
+  return read(number, oracle(number).newest_epoch() > shards_[number].epoch ? Ahead{LogReader()}
+                                                                            : draw_start(number));
 }
 
 bool LogWorld::Process::read_failed(std::uint32_t number, const Error& why) {
@@ -291,6 +352,10 @@ bool LogWorld::Process::settle(const CommitOutcome& outcome) {
     world_.trace(number_, "counts in shard " + std::to_string(committed.shard.shard.value) + " through " +
                               std::to_string(committed.through.value));
     oracle(committed.shard.shard.value).committed(committed.epoch.value, committed.through.value);
+    Shard& shard = shards_[committed.shard.shard.value];
+    shard.committed_before = std::exchange(shard.committed, committed.through.value);
+    if (shard.light && shard.light->read.next <= shard.committed)
+      world_.marks_[committed.shard.shard.value].all.push_back(*std::exchange(shard.light, std::nullopt));
   }
   for (const LogShard closed : outcome.closed) lost(closed.shard.value);
   for (const Failed& failed : outcome.failed) lost(failed.shard.shard.value);

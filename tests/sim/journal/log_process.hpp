@@ -38,17 +38,24 @@ class LogWorld::Process {
     std::uint64_t epoch = 0;
     std::vector<std::uint64_t> begun;  // a checkpoint, not yet ended
     bool is_closing = false;
+    std::optional<LightMark> light{};  // appended, and not committed yet
+    std::uint64_t committed = 0;
+    std::uint64_t committed_before = 0;  // before the shard's last commit
   };
   struct Ahead {
     LogReader reader;
-    std::optional<journal::ReadCursor> cursor;
+    std::optional<journal::ReadCursor> cursor{};
   };
 
   // False: the process ends.
   bool step(Step step, std::uint32_t shard);
   bool claim(std::uint32_t shard, Step how);
+  Ahead draw_start(std::uint32_t shard);
+  void watch_reads(const Ahead& start);
+  void append_light(std::uint32_t shard);
   bool refused(std::uint32_t shard, const journal::ClaimRefused& refused);
   bool read(std::uint32_t shard, const Ahead& ahead);
+  bool read_again(std::uint32_t shard);
   void read_ahead(std::uint32_t shard);
   void take(const journal::FileFollowed& result);
   bool read_failed(std::uint32_t shard, const Error& why);

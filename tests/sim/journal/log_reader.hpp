@@ -4,19 +4,25 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "journal/log_follower.hpp"
+#include "tests/sim/journal/light_marks.hpp"
 #include "tests/sim/journal/log_oracle.hpp"
 
 namespace shoal::sim {
 
 class LogReader {
  public:
-  // Requires: the result has no problem.
-  void take(const journal::Followed& followed, LogOracle& oracle);
+  explicit LogReader(LightMark start = {}) : start_(std::move(start)), read_(start_.read) {}
+
+  // Adds the light checkpoints to `marks`. Requires: the result has no problem.
+  void take(const journal::Followed& followed, LogOracle& oracle, LightMarks& marks);
+  const LightMark& start() const { return start_; }
   const ReadTexts& read() const { return read_; }
 
  private:
+  LightMark start_;
   ReadTexts read_;
 };
 

@@ -42,6 +42,7 @@ LogPlan log_plan_of(std::uint64_t seed, std::ostream* trace) {
 }  // namespace
 
 LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace) {
+  if (bug >= LogBug::trusts_bookmarks) return run_seed_with_bookmarks(seed, bug, trace);
   SeededChance chance(seed);
   LogPlan plan = log_plan_of(seed, trace);
   plan.bug = bug;
@@ -53,6 +54,15 @@ LogRun run_seed_with_readers(std::uint64_t seed, std::ostream* trace) {
   LogPlan plan = log_plan_of(seed, trace);
   plan.processes = 3;
   plan.has_readers = true;
+  return LogWorld(plan, chance, seed).run();
+}
+
+LogRun run_seed_with_bookmarks(std::uint64_t seed, LogBug bug, std::ostream* trace) {
+  SeededChance chance(seed);
+  LogPlan plan = log_plan_of(seed, trace);
+  plan.has_readers = seed % 7 < 3;
+  plan.has_light_checkpoints = true;
+  plan.bug = bug;
   return LogWorld(plan, chance, seed).run();
 }
 

@@ -23,6 +23,7 @@ std::uint64_t fewest_interleavings();
 LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace = nullptr);
 // Processes read ahead in the shards that they do not own.
 LogRun run_seed_with_readers(std::uint64_t seed, std::ostream* trace = nullptr);
+LogRun run_seed_with_bookmarks(std::uint64_t seed, LogBug bug = {}, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> seed_to_trace();
 

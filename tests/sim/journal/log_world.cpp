@@ -181,7 +181,7 @@ LogRun LogWorld::run() {
   }
   kill_all();
   if (breaches_.empty() && !is_known_) recover();
-  LogRun run{breaches_, hash_, calls_, 0, owners_, continued_};
+  LogRun run{breaches_, hash_, calls_, 0, owners_, continued_, resumed_};
   for (const LogOracle& oracle : oracles_) run.known += oracle.texts_known();
   return run;
 }

@@ -18,6 +18,7 @@
 
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/journal/fiber.hpp"
+#include "tests/sim/journal/light_marks.hpp"
 #include "tests/sim/journal/log_bugs.hpp"
 #include "tests/sim/journal/log_oracle.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
@@ -37,6 +38,7 @@ enum class Step : std::uint8_t {
   checkpoint,    // begin and end in one batch
   begin_checkpoint,
   end_checkpoint,
+  light_checkpoint,
   idle,
   read_again,  // up to what counts
   close,
@@ -58,6 +60,7 @@ struct LogPlan {
   std::uint64_t calls_a_crash = 250;  // in the mean
   bool has_disk_errors = false;
   bool has_readers = false;  // among the steps that are drawn
+  bool has_light_checkpoints = false;
   LogBug bug = LogBug::none;
   std::ostream* trace = nullptr;  // gets a line for every call of the disk and all that came of it
 };
@@ -69,6 +72,7 @@ struct LogRun {
   std::uint64_t known = 0;      // texts that counted or were read
   std::uint64_t owners = 0;     // claims that held
   std::uint64_t continued = 0;  // of those, by processes that had read ahead
+  std::uint64_t resumed = 0;    // recoveries that were seen to read nothing before their bookmark
 };
 
 class LogWorld {
@@ -99,6 +103,7 @@ class LogWorld {
   std::mt19937_64 ids_;
   std::vector<std::string> breaches_;
   std::vector<LogOracle> oracles_;  // of each shard
+  std::vector<LightMarks> marks_{plan_.shards};
   std::unique_ptr<MemoryDisk> disk_;
   std::vector<std::unique_ptr<Process>> processes_;
   Process* running_ = nullptr;
@@ -109,6 +114,7 @@ class LogWorld {
   std::uint64_t calls_ = 0;
   std::uint64_t owners_ = 0;
   std::uint64_t continued_ = 0;
+  std::uint64_t resumed_ = 0;
   std::uint64_t switches_ = 0;
   bool is_disk_sound_ = true;
   bool is_known_ = false;  // how it goes on has been gone through

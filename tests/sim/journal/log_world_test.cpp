@@ -47,6 +47,22 @@ TEST(LogWorld, ReadersBelieveOnlyWhatLaterOwnersRecover) {
   EXPECT_GT(continued, seeds_of_a_run() / 8);
 }
 
+TEST(LogWorld, BookmarksSaveReadingAndChangeNoResult) {
+  if (const auto seed = seed_to_trace()) {
+    const LogRun run = run_seed_with_bookmarks(*seed, LogBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t resumed = 0;
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 8)) {
+    const LogRun run = run_seed_with_bookmarks(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    resumed += run.resumed;
+  }
+  std::cout << resumed << " reads from a bookmark\n";
+  EXPECT_GT(resumed, seeds_of_a_run() / 80);
+}
+
 // As long as the plans of seeds are what they were.
 TEST(LogWorld, HoldsForSeedsThatFailed) {
   for (const std::uint64_t seed : {36, 160, 2040, 3040, 11666, 37224, 58234, 66614}) {

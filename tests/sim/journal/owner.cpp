@@ -47,6 +47,8 @@ void ReadTexts::record(LogShard, std::string_view bytes) {
   const std::uint64_t sequence = record.value()->header.sequence.value;
   if (std::exchange(next, sequence + 1) != sequence) texts.clear();
   const RecordBody& body = record.value()->body;
+  if (first == 0) first = sequence;
+  if (const auto* end = std::get_if<CheckpointEnd>(&body)) has_later_checkpoint = end->begin.value > first;
   if (const auto* turn = std::get_if<TurnRecord>(&body)) texts[sequence] = turn->events.front().bytes;
   if (const auto* snapshot = std::get_if<Snapshot>(&body)) {
     for (const auto& [at, text] : unpacked(snapshot->state.bytes)) texts[at] = text;
@@ -67,8 +69,8 @@ Result<void> Owner::open() {
 }
 
 std::variant<Claimed, ClaimRefused> Owner::claim(std::uint32_t shard, std::optional<Decision> decision,
-                                                 std::uint32_t lease_ms) {
-  const auto outcome = log_->claim({type_name, ShardId(shard), decision, lease_ms});
+                                                 std::uint32_t lease_ms, std::string bookmark) {
+  const auto outcome = log_->claim({type_name, ShardId(shard), decision, lease_ms, std::move(bookmark)});
   if (const auto* claimed = std::get_if<Claimed>(&outcome)) {
     shards_[shard] = {claimed->epoch, claimed->next, {}, std::nullopt};
   }
@@ -86,11 +88,15 @@ Result<Texts> Owner::read_through(std::uint32_t shard, Sequence through, ReadTex
   SHOAL_TRY(plan,
             log_->plan({log_shard(shard), shards_.at(shard).epoch, Sequence(ahead.next), through, cursor}));
   if (!plan) return ahead.texts;
+  ahead.first = 0;
+  ahead.has_later_checkpoint = false;
   const auto reading = log_->read({std::move(*plan)});
   for (;;) {
     SHOAL_TRY(goes_on, reading->step(ahead));
     if (!goes_on) break;
   }
+  if (ahead.has_later_checkpoint)
+    return error(ErrorCode::refused, "the read begins before the last checkpoint");
   return ahead.texts;
 }
 
@@ -135,6 +141,13 @@ Sequence Owner::begin_empty_checkpoint(std::uint32_t number) {
 
 void Owner::end_checkpoint(std::uint32_t number, Sequence begin) {
   put(shards_.at(number), number, CheckpointEnd{begin});
+}
+
+std::string Owner::append_light(std::uint32_t number) {
+  Shard& shard = shards_.at(number);
+  std::string bookmark = log_->bookmark(log_shard(number), shard.epoch, shard.next);
+  put(shard, number, LightEnd{put(shard, number, LightBegin{})});
+  return bookmark;
 }
 
 void Owner::append_closed(std::uint32_t number) { put(shards_.at(number), number, Closed{}); }

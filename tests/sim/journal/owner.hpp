@@ -30,6 +30,9 @@ struct ReadTexts final : journal::RecordSink {
 
   Texts texts;
   std::uint64_t next = 0;  // the sequence after the last record, or 0
+  // An owner's read resets these. It must not deliver a whole checkpoint that begins after its first record.
+  std::uint64_t first = 0;
+  bool has_later_checkpoint = false;
 };
 
 class Owner {
@@ -41,7 +44,7 @@ class Owner {
   Result<void> open();
   std::variant<journal::Claimed, journal::ClaimRefused> claim(
       std::uint32_t shard, std::optional<journal::Decision> decision = std::nullopt,
-      std::uint32_t lease_ms = owner_lease_ms);
+      std::uint32_t lease_ms = owner_lease_ms, std::string bookmark = {});
   // What counts of the shard; it goes on from there. Requires: the buffer is empty.
   // It continues `ahead`, of which `cursor` is the place.
   Result<Texts> read(std::uint32_t shard, ReadTexts ahead = {},
@@ -61,6 +64,8 @@ class Owner {
   // Of a shard that holds nothing any more.
   journal::Sequence begin_empty_checkpoint(std::uint32_t shard);
   void end_checkpoint(std::uint32_t shard, journal::Sequence begin);
+  // Appends a light checkpoint, and returns its bookmark.
+  std::string append_light(std::uint32_t shard);
   void append_closed(std::uint32_t shard);
   // Of the record that is appended next.
   std::uint64_t next(std::uint32_t shard) const { return shards_.at(shard).next.value; }
