@@ -33,6 +33,12 @@ export function latency(us) {
   return us < 1e6 ? `${+(us / 1e3).toPrecision(3)} ms` : duration(us / 1e3);
 }
 
+export function bytes(number) {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(Math.floor(Math.log2(Math.max(number, 1)) / 10), units.length - 1);
+  return `${+(number / 1024 ** power).toPrecision(3)} ${units[power]}`;
+}
+
 // Work is measured in microseconds of a lane's time per second.
 export const work = (us) => percent(us, 1e6);
 

@@ -320,6 +320,10 @@ void print_management() {
     report.sources.back().topics = {"payments"};
     report.edges = {{{"account", Edge::Kind::records, "out"}, 10}};
   }
+  if (cluster::active_version() >= 3) {
+    report.types.back().memory_bytes = 11;
+    report.types.back().disk_bytes = 12;
+  }
   sample("overview", report, decode_report, encode_report);
   sample("overview.history", std::vector<PeriodTotals>{{8, report.totals}}, decode_history, encode_history);
 }

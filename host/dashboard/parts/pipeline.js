@@ -1,7 +1,7 @@
 // The pipeline: sources, types, sinks and dead letters, with the rate of what flows between them.
 
 import { use } from "../api.js";
-import { count, duration, plural, rate } from "../format.js";
+import { bytes, count, duration, plural, rate } from "../format.js";
 import { link, whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
 import { badge, note } from "./blocks.js";
@@ -33,6 +33,8 @@ const typeNode = (type) =>
   node(`type ${type.name}`, type.name, "type", [
     heading("Entity type", html`<a href=${whyLink(type.name)}>${type.name}</a> ${versions(type)}`),
     detail(plural(type.entities, "entity", "entities")),
+    type.memory_bytes ? detail(`${bytes(type.memory_bytes)} in memory`) : nothing,
+    type.disk_bytes ? detail(`${bytes(type.disk_bytes)} on disk`) : nothing,
     type.parked ? badge(`${count(type.parked)} parked`, "warning") : nothing,
   ]);
 

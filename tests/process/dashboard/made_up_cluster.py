@@ -109,6 +109,7 @@ class MadeUpCluster:
         aircraft = {"name": "aircraft", "module": "aircraft", "version": "1.0.0", "next_version": "1.1.0"}
         aircraft |= {"share": 5, "entities": sum(one["entities"] for one in hosts), "parked": 2}
         aircraft |= {"shards": sum(map(len, self.shards.values())), "unassigned": 0}
+        aircraft |= {"memory_bytes": 412 << 20, "disk_bytes": 38 << 30}
         airport = {"name": "airport", "next_version": None, "entities": 104, "parked": 0}
         return {
             **{"time_ms": now_ms(), "cluster": "production", "host": self.names[0], "totals": totals},
