@@ -157,19 +157,19 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
   }
 }
 
-// The cause is empty unless the lane has waited for `warning_ms`. Failing writes have an issue of their own.
-management::HealthIssue store_wait_issue(const HostParts& host, LaneIndex index, std::int64_t warning_ms) {
-  const engine::Lane& lane = host.lanes.lane(index);
+// The issue is empty unless the lane has waited too long. Failing writes have an issue of their own.
+management::HealthIssue store_wait_issue(const engine::Lane& lane, LaneIndex index,
+                                         const config::Node& node) {
   const std::int64_t since_ns = lane.turn_watch().store_since_ns();
   const std::int64_t read_ms = since_ns == 0 ? 0 : (engine::steady_ns() - since_ns) / engine::ns_per_ms;
-  const auto write_ms =
-      static_cast<std::int64_t>(lane.counters().store_stuck != 0 ? 0 : lane.counters().store_stall_ms.load());
-  management::HealthIssue issue{.code = "store_stuck", .lane = index.value};
-  if (const std::int64_t waited_ms = std::max(read_ms, write_ms); warning_ms > 0 && waited_ms >= warning_ms) {
-    issue.cause = fmt::format("lane {} has been waiting for one {} of the state store for {}", index.value,
-                              read_ms > write_ms ? "read" : "write", management::duration_text(waited_ms));
-  }
-  return issue;
+  const auto write_ms = static_cast<std::int64_t>(lane.counters().store_stall_ms.load());
+  const bool reads = node.turn_warning_ms > 0 && read_ms >= node.turn_warning_ms;
+  if (!reads && (write_ms < node.progress_warning_ms || lane.counters().store_stuck != 0)) return {};
+  return {
+      .code = "store_stuck",
+      .cause = fmt::format("lane {} has been waiting for one {} of the state store for {}", index.value,
+                           reads ? "read" : "write", management::duration_text(reads ? read_ms : write_ms)),
+      .lane = index.value};
 }
 
 // A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
@@ -198,7 +198,7 @@ management::Check check_lanes(const HostParts& host, const engine::TurnWatchdog&
                          std::chrono::duration<double>(turn.seconds) >= hung_after;
     if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
     if (!turn.stuck)
-      check.add(Severity::unready, store_wait_issue(host, lane, config->node.progress_warning_ms));
+      check.add(Severity::unready, store_wait_issue(host.lanes.lane(lane), lane, config->node));
     check.add(Severity::unhealthy,
               {.code = "slow_receiver", .cause = host.lanes.lane(lane).counters().stalled_tells.text()});
   }
