@@ -210,19 +210,19 @@ Outcome the_new_home_fails_while_it_reads_ahead(std::uint64_t seed, ShardingBug 
   return it.end_warm();
 }
 
-Outcome a_slow_reader_gets_the_shard_after_the_limit(std::uint64_t seed, ShardingBug bug) {
+Outcome a_slow_reader_gets_the_shard_when_it_is_warm(std::uint64_t seed, ShardingBug bug) {
   ReadingCluster it(ReadingCluster::setup(3, 0, seed, bug), 3);
   const std::size_t slow = seed % 3;
-  it.reading(slow).log_ms = 600'000;
+  it.reading(slow).log_ms = 3 * it.hosts.setup().sharding.warm_up_ms;
   const sharding::MoveRequest move = it.move_to(slow);
-  const std::int64_t end_ms = it.world.now_ms() + it.hosts.setup().sharding.warm_up_ms;
+  const std::int64_t end_ms = it.world.now_ms() + it.reading(slow).log_ms;
   const Result<sharding::Reply> reply = it.cluster.await(move);
   it.hosts.expect(reply && std::get<sharding::Explanation>(reply.value()).warming_up.has_value(),
                   "the reply shows the warm-up");
-  it.world.run_for(end_ms - 500 - it.world.now_ms());
+  it.world.run_for(end_ms - 5'000 - it.world.now_ms());
   it.hosts.expect(!it.is_done(move), "the shard keeps running meanwhile");
-  it.world.run_for(1'000);
-  it.hosts.expect(it.is_done(move), "it moves after warm_up_timeout");
+  it.hosts.expect(it.world.run_until(10'000, [&] { return it.is_done(move); }),
+                  "it moves when the log is read");
   return it.cluster.outcome();
 }
 
@@ -295,7 +295,7 @@ const std::vector<ShardingScenario>& reader_stories() {
       {"more_standbys_than_hosts", more_standbys_than_hosts},
       {"a_standbys_disk_is_full", a_standbys_disk_is_full},
       {"the_new_home_fails_while_it_reads_ahead", the_new_home_fails_while_it_reads_ahead},
-      {"a_slow_reader_gets_the_shard_after_the_limit", a_slow_reader_gets_the_shard_after_the_limit},
+      {"a_slow_reader_gets_the_shard_when_it_is_warm", a_slow_reader_gets_the_shard_when_it_is_warm},
       {"a_small_shard_hardly_waits", a_small_shard_hardly_waits},
       {"a_manual_move_survives_a_new_coordinator", a_manual_move_survives_a_new_coordinator},
       {"a_host_leaves_although_nobody_can_read_ahead", a_host_leaves_although_nobody_can_read_ahead},

@@ -25,6 +25,7 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     services/issue_log_test.cpp
     features/diagnostics/lag_cause_test.cpp
     features/diagnostics/partition_lag_test.cpp
+    features/diagnostics/recovery_progress_test.cpp
     features/diagnostics/slow_commits_test.cpp
     features/diagnostics/turn_sampler_test.cpp
     features/event_time/watermark_cause_test.cpp

@@ -161,6 +161,22 @@ TEST_F(StandbysTest, ASilentDestinationDoesNotGetTheShardWhenTheTimeIsUp) {
   EXPECT_THAT(home().text, testing::HasSubstr("cancelled, because host-1 has made no progress"));
 }
 
+TEST_F(StandbysTest, AWarmUpTimesOutOnlyIfItsReaderDoesNotGainOnTheLog) {
+  config_.warm_up_ms = 2'000;
+  review(MoveCommand{key_, Uid{1}});
+  std::uint64_t lag_bytes = 1'000;
+  for (; now_ms_ <= 10'000; now_ms_ += 500) {
+    reads(1, ReaderState::catching_up, --lag_bytes);
+    review();
+  }
+  for (; now_ms_ <= 12'000; now_ms_ += 500) {
+    ASSERT_TRUE(home().warm_up.exists());
+    reads(1, ReaderState::catching_up, ++lag_bytes);
+    review();
+  }
+  EXPECT_EQ(home().owner.member, Uid{1});
+}
+
 TEST_F(StandbysTest, AMemberThatJoinsDuringAWarmUpEndsTheCooldownOfThatMove) {
   const TypeNumber boats{cars.value + 1};
   TypeSpec spec = cars_spec(3);

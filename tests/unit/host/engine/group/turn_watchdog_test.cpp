@@ -68,6 +68,25 @@ TEST_F(TurnWatchdogTest, TheStateIsThatOfNow) {
   EXPECT_EQ(watchdog.state(LaneIndex{1}, at(2'500ms)).seconds, 0);
 }
 
+TEST_F(TurnWatchdogTest, ATurnThatWaitsForTheDiskIsNotTheModulesFault) {
+  const auto ns_at = [](std::chrono::milliseconds time) {
+    return std::chrono::nanoseconds(at(time).time_since_epoch()).count();
+  };
+  TurnWatchdog watchdog = make(2s);
+  const auto code_at = [&](std::chrono::milliseconds time) {
+    return stuck_lane_issue(LaneIndex{1}, watchdog.state(LaneIndex{1}, at(time))).code;
+  };
+  lanes_[1].enter_store(ns_at(-60s));  // in an earlier turn
+  lanes_[1].leave_store(ns_at(-1s));
+  enter(1, "a");
+  watchdog.check(at(0s), 5'000);
+  lanes_[1].enter_store(ns_at(1s));
+  EXPECT_EQ(code_at(5s), "store_stuck");
+  lanes_[1].leave_store(ns_at(6s));
+  EXPECT_EQ(code_at(7s), "store_stuck");
+  EXPECT_EQ(code_at(11s), "turn_stuck");
+}
+
 TEST_F(TurnWatchdogTest, SaysWhereTheTurnIsInOnStop) {
   TurnWatchdog watchdog = make(2s);
   enter(1, "a b");

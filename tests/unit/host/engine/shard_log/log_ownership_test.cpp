@@ -27,6 +27,17 @@ class LogOwnershipTest : public testing::Test {
   LogOwnership ownership_{{.first_number = 40, .lease_ns = 1600}};
 };
 
+TEST_F(LogOwnershipTest, ARecoverysProgressCountsFromItsFirstRecord) {
+  ownership_.read(journal::Sequence{1});  // of a read-ahead
+  ownership_.claim();
+  ownership_.claimed(claim_at(105), 0);
+  EXPECT_EQ(ownership_.unread_share(), 1);
+  ownership_.read(journal::Sequence{101});
+  EXPECT_EQ(ownership_.unread_share(), 0.75);
+  ownership_.read(journal::Sequence{104});
+  EXPECT_EQ(ownership_.unread_share(), 0);
+}
+
 TEST_F(LogOwnershipTest, TheLeaseRunsFromTheLastHandOverThatCommitsLessASixteenth) {
   open(0);
   commit_one(100);

@@ -43,6 +43,14 @@ Symptom entity_takes(double share, double of_all) {
   };
 }
 
+Symptom reads_store(double share, std::int64_t wait_ms = 0) {
+  return [=](LagEvidence& evidence) {
+    evidence.store_share = share;
+    evidence.store_read_us = 900;
+    evidence.store_wait_ms = wait_ms;
+  };
+}
+
 Symptom shard_is(LagEvidence::ShardState state, const char* detail) {
   return [=](LagEvidence& evidence) {
     evidence.shard = state;
@@ -54,18 +62,32 @@ Symptom finishes(double per_second) {
   return [=](LagEvidence& evidence) { evidence.finished_per_second = per_second; };
 }
 
+struct Row {
+  std::vector<Symptom> symptoms;
+  const char* code;
+  const char* cause;
+};
+
+void expect_causes(const std::vector<Row>& rows) {
+  for (const Row& row : rows) {
+    SCOPED_TRACE(&row - rows.data());
+    management::HealthIssue issue = explain_lag(evidence_with(row.symptoms));
+    EXPECT_EQ(issue.code, row.code);
+    EXPECT_THAT(issue.cause, testing::HasSubstr(row.cause));
+    EXPECT_EQ(issue.message, "flights/17 is 4 min late");
+    EXPECT_EQ(issue.severity, management::HealthIssue::Level::warning);
+    management::add_default_texts(issue);
+    EXPECT_NE(issue.next_step, "");
+  }
+}
+
 TEST(LagCause, IsTheOneThatHoldsThePartitionUpMost) {
   const Symptom moves = shard_is(LagEvidence::ShardState::moving, "is moving to b");
   const Symptom is_homeless = shard_is(LagEvidence::ShardState::unassigned, "has no home");
   const Symptom hangs = turn_runs(200'000);
   const Symptom is_hot = entity_takes(0.9, 1);
   const Symptom is_busy = waits_for(Bottleneck::turns);
-  struct Row {
-    std::vector<Symptom> symptoms;
-    const char* code;
-    const char* cause;
-  };
-  const std::vector<Row> rows{
+  expect_causes({
       {{moves}, "shard_moving", "its shard is moving to b"},
       {{waits_for(Bottleneck::recovery)}, "shard_moving", "opened"},
       {{is_homeless}, "shard_unassigned", "its shard has no home"},
@@ -103,17 +125,27 @@ TEST(LagCause, IsTheOneThatHoldsThePartitionUpMost) {
       {{is_hot, waits_for(Bottleneck::turns, 8), waits_for(Bottleneck::sink, 2)}, "hot_entity", ""},
       {{waits_for(Bottleneck::journal, 6), waits_for(Bottleneck::broker, 4)}, "slow_journal", ""},
       {{waits_for(Bottleneck::journal, 3), waits_for(Bottleneck::receiver, 7)}, "slow_receiver", ""},
-  };
-  for (const Row& row : rows) {
-    SCOPED_TRACE(&row - rows.data());
-    management::HealthIssue issue = explain_lag(evidence_with(row.symptoms));
-    EXPECT_EQ(issue.code, row.code);
-    EXPECT_THAT(issue.cause, testing::HasSubstr(row.cause));
-    EXPECT_EQ(issue.message, "flights/17 is 4 min late");
-    EXPECT_EQ(issue.severity, management::HealthIssue::Level::warning);
-    management::add_default_texts(issue);
-    EXPECT_NE(issue.next_step, "");
-  }
+  });
+}
+
+TEST(LagCause, NamesADiskThatLimitsTheLane) {
+  const Symptom moves = shard_is(LagEvidence::ShardState::moving, "is moving to b");
+  const Symptom hangs = turn_runs(200'000);
+  const Symptom is_hot = entity_takes(0.9, 1);
+  const Symptom is_busy = waits_for(Bottleneck::turns);
+  expect_causes({
+      {{is_busy, reads_store(0.8)}, "slow_store", "80 % of its time reading the state store, at 900 µs"},
+      {{waits_for(Bottleneck::store_reads)}, "slow_store", "states from the state store"},
+      {{waits_for(Bottleneck::store_writes)}, "slow_store", "the state store's writes"},
+      // The module is not blamed for the disk, and the disk not for the log.
+      {{hangs, reads_store(1, 9'000)}, "store_stuck", "one read of the state store for 9 s"},
+      {{hangs, is_hot, reads_store(0.9)}, "slow_store", "90 %"},
+      {{hangs, reads_store(0.1)}, "turn_stuck", ""},
+      {{moves, reads_store(1, 9'000)}, "store_stuck", ""},
+      {{waits_for(Bottleneck::store_writes), [](LagEvidence& e) { e.journal_delay_ms = 7'000; }},
+       "slow_journal",
+       "7 s"},
+  });
 }
 
 TEST(LagCause, SaysWhenThePartitionWillHaveCaughtUp) {
@@ -121,6 +153,8 @@ TEST(LagCause, SaysWhenThePartitionWillHaveCaughtUp) {
   EXPECT_EQ(explain_lag(evidence_with({finishes(102)})).catch_up_ms, std::nullopt);
   EXPECT_EQ(explain_lag(evidence_with({finishes(50)})).catch_up_ms, std::nullopt);
   EXPECT_EQ(explain_lag(evidence_with({finishes(300), turn_runs(4'500)})).catch_up_ms, std::nullopt);
+  EXPECT_EQ(explain_lag(evidence_with({finishes(300), reads_store(0.9)})).catch_up_ms, 30'000);
+  EXPECT_EQ(explain_lag(evidence_with({finishes(300), reads_store(0.9, 2'000)})).catch_up_ms, std::nullopt);
 }
 
 TEST(LagCause, AdmitsThatABacklogMayBeOlder) {

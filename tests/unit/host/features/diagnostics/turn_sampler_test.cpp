@@ -45,5 +45,24 @@ TEST(TurnSampler, KnowsSinceWhenEachTurnRuns) {
   EXPECT_EQ(profile.running[1].since_ms, 500);
 }
 
+TEST(TurnSampler, TellsManyReadsOfTheStoreFromOneThatHangs) {
+  constexpr std::int64_t ns_per_ms = 1'000'000;
+  engine::TurnWatch watch;
+  TurnSampler sampler({&watch}, 100);
+  for (std::int64_t now_ms = 10; now_ms <= 500; now_ms += 10) {
+    watch.enter_store(now_ms * ns_per_ms);
+    if (now_ms % 50 != 0) sampler.sample(now_ms);
+    watch.leave_store((now_ms + 3) * ns_per_ms);
+    if (now_ms % 50 == 0) sampler.sample(now_ms);
+  }
+  EXPECT_NEAR(sampler.profile().store_share, 0.8, 1e-9);
+  EXPECT_EQ(sampler.profile().store_read_us, 3'000);
+  EXPECT_EQ(sampler.profile().store_wait_ms, 0);
+
+  watch.enter_store(505 * ns_per_ms);
+  for (std::int64_t now_ms = 510; now_ms <= 810; now_ms += 10) sampler.sample(now_ms);
+  EXPECT_EQ(sampler.profile().store_wait_ms, 300);
+}
+
 }  // namespace
 }  // namespace shoal::control

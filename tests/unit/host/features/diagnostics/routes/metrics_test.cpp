@@ -38,6 +38,9 @@ Status full_status() {
   status.sinks.push_back({"alerts", "out", 5, 3, 1, 1, 90});
   status.types.push_back({"aircraft", "flying", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900, {}, 3});
   status.types.back().retrying_asks = {2, 7, 1.5, "HTTP status 503"};
+  status.types.back().memory_bytes = 71;
+  status.types.back().disk_bytes = 72;
+  status.types.back().recovery = RecoveryStatus{2, 40, 20, 30};
   status.types.push_back({"invoice", "invoices", 3, 4, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                           BlockingStatus{16, 2, 700, 9, 4'096, 61.5, {}}});
   status.record_latency.buckets = {{1e-06, 4}, {10, 9}};
@@ -222,6 +225,11 @@ TEST(Metrics, TheMemoryThatDecidesOnEntities) {
   EXPECT_EQ(sample_value(page, "shoal_state_store_disk_bytes", {}), 8);
   EXPECT_EQ(sample_value(page, "shoal_state_store_backlog_bytes", {}), 9);
   EXPECT_EQ(sample_value(page, "shoal_state_store_rebuilds_total", {}), 10);
+  const Labels type = {{"type", "aircraft"}};
+  EXPECT_EQ(sample_value(page, "shoal_type_memory_bytes", type), 71);
+  EXPECT_EQ(sample_value(page, "shoal_type_disk_bytes", type), 72);
+  EXPECT_EQ(sample_value(page, "shoal_type_recovering_shards", type), 2);
+  EXPECT_EQ(sample_value(page, "shoal_type_recovery_remaining_seconds", type), 30);
   EXPECT_EQ(sample_value(page, "shoal_memory_limit_bytes", {}), 1'000);
   EXPECT_EQ(sample_value(page, "shoal_memory_used_bytes", {}), 820);
   EXPECT_EQ(sample_value(page, "shoal_memory_shedding", {}), 1);
