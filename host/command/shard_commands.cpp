@@ -70,7 +70,7 @@ void add_shard_move(const Command& command) {
   const auto& request = add_placement(command);
   const Client& client = add_client(command, coordinator_timeout);
   command.footer(
-      "A durable shard keeps running until the new host has read its log, for at most "
+      "A durable shard keeps running until the new host has read its log, or has not gained on it for "
       "sharding.warm_up_timeout. The strategy leaves it there for sharding.cooldown. 'shoal shard pin' keeps "
       "it there.");
   command.action([&] { return client.print(endpoints::move_shard, request, move_text); });
