@@ -104,14 +104,17 @@ std::function<journal::Sequence(journal::LogShard)> first_sequences(const Manife
 }
 
 // A `closed` record would end the ownership. The transactional producer belongs to the original journal, and
-// must not be fenced by its copy. `renew` does nothing but keep the numbering.
+// must not be fenced by its copy. A light checkpoint is incomplete without that record, and no state store
+// has the rest of it. `renew` does nothing but keep the numbering.
 WriteLogs copy_of(std::filesystem::path directory) {
   return [from = std::move(directory)](std::span<const ExportedLog> files,
                                        const AppendRecord& append) -> Result<void> {
     for (const ExportedLog& file : files) {
       SHOAL_TRYV(read_log_file(from / file_of(file), file, [&](const journal::Record& record) {
+        using enum journal::RecordKind;
         const journal::RecordKind kind = record.header.kind;
-        const bool is_dropped = kind == journal::RecordKind::closed || kind == journal::RecordKind::producer;
+        const bool is_dropped =
+            kind == closed || kind == producer || kind == light_begin || kind == light_end;
         return append(record.header.shard, is_dropped ? journal::Renew{} : record.body);
       }));
     }

@@ -418,6 +418,25 @@ TEST(Resharder, PlantedBugsAreNoticed) {
     EXPECT_FALSE(is_resharded_right(1, bug)) << static_cast<int>(bug);
 }
 
+TEST(Resharder, NoImportedLogHasALightCheckpoint) {
+  TestExport source({{"a", placement_of(1, "crc32")}, {"b", placement_of(1, "crc32")}});
+  for (const std::string& type : type_names) {
+    source.append(source.home(type, ""), journal::LightBegin{7});
+    source.append(source.home(type, ""), journal::LightEnd{journal::Sequence{1}});
+  }
+  source.finish();
+  const auto target = reshard(source, {{journal::type_number("a"), {"a", "", placement_of(2, "crc32"), 1}}});
+  ASSERT_EQ(target.value()->manifest.logs.size(), 3U);
+  for (const ExportedLog& log : target.value()->manifest.logs) {
+    EXPECT_TRUE(
+        read_whole_records(target.value()->directory, log, [](const journal::Record& record) -> Result<void> {
+          EXPECT_THAT(record.header.kind, testing::Not(testing::AnyOf(journal::RecordKind::light_begin,
+                                                                      journal::RecordKind::light_end)));
+          return success();
+        }));
+  }
+}
+
 std::string refusal_of(const journal::RecordBody& first, const journal::RecordBody& second = journal::Renew{},
                        const std::string& type = "a") {
   TestExport source({{"a", placement_of(1, "crc32")}, {"b", placement_of(1, "crc32")}});
