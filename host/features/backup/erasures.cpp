@@ -6,8 +6,11 @@
 namespace shoal::backup {
 
 void Erasures::note(const journal::Record& record) {
-  for (const std::string_view id : journal::erased_by(record.body))
-    last_.insert_or_assign(std::string(id), record.header.sequence);
+  constexpr std::size_t node_bytes = 80;
+  for (const std::string_view id : journal::erased_by(record.body)) {
+    if (last_.insert_or_assign(std::string(id), record.header.sequence).second)
+      bytes_ += node_bytes + id.size();
+  }
 }
 
 journal::RecordBody Erasures::scrubbed(const journal::Record& record) {

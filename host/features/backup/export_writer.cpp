@@ -9,7 +9,6 @@
 #include <variant>
 
 #include "host/engine/shard_log/positions.hpp"
-#include "host/features/backup/erasures.hpp"
 #include "host/features/backup/export_files.hpp"
 #include "journal/crc32c.hpp"
 #include "journal/fragments.hpp"
@@ -70,7 +69,7 @@ struct ExportWriter::Log {
   std::string buffer;
   const engine::LogOwnership no_ownership{{}};
   engine::Positions positions{no_ownership};
-  Erasures erasures;
+  journal::Sequence last_erasure;  // 0 if there is none
   journal::RecordJoiner joiner;
 };
 
@@ -125,7 +124,7 @@ void ExportWriter::record(journal::LogShard shard, std::string_view bytes) {
   append(log, bytes);
   if (record.value() == nullptr) return;
   add_positions(record.value()->body, log.positions);
-  log.erasures.note(*record.value());
+  if (!journal::erased_by(record.value()->body).empty()) log.last_erasure = record.value()->header.sequence;
 }
 
 void ExportWriter::append(Log& log, std::string_view record) {
@@ -146,7 +145,21 @@ void ExportWriter::flush(Log& log) {
   log.file.crc = journal::crc32c(bytes, log.file.crc);
 }
 
-Result<void> ExportWriter::scrub(Log& log) {
+Result<void> ExportWriter::scrub(Log& log, std::size_t erasure_bytes_max) {
+  for (journal::Sequence noted; noted < log.last_erasure;) {
+    Erasures erasures;
+    SHOAL_TRYV(read_whole_records(directory_, log.file, [&](const journal::Record& record) -> Result<void> {
+      if (record.header.sequence <= noted || erasures.bytes() >= erasure_bytes_max) return success();
+      erasures.note(record);
+      noted = record.header.sequence;
+      return success();
+    }));
+    SHOAL_TRYV(rewrite(log, erasures));
+  }
+  return success();
+}
+
+Result<void> ExportWriter::rewrite(Log& log, Erasures& erasures) {
   const fs::path path = directory_ / file_of(log.file);
   const fs::path original = directory_ / unscrubbed_file;
   if (std::rename(path.c_str(), original.c_str()) != 0) return file_error(path, "cannot be renamed");
@@ -168,7 +181,7 @@ Result<void> ExportWriter::scrub(Log& log) {
     SHOAL_TRY(record, log.joiner.add(stored));
     if (record == nullptr) return success();
     fill_until(record->header.sequence.value);
-    const journal::RecordBody body = log.erasures.scrubbed(*record);
+    const journal::RecordBody body = erasures.scrubbed(*record);
     if (journal::encoded_bytes(body) <= journal::with_headroom(journal::record_bytes_max_default)) {
       write(body);
     } else {
@@ -190,10 +203,10 @@ std::vector<ShardPositions> ExportWriter::positions() const {
   return all;
 }
 
-Result<void> ExportWriter::finish(Manifest& manifest) {
+Result<void> ExportWriter::finish(Manifest& manifest, std::size_t erasure_bytes_max) {
   for (const auto& [shard, log] : logs_) {
     flush(*log);
-    if (status_ && !log->erasures.is_empty()) SHOAL_TRYV(scrub(*log));
+    if (status_) SHOAL_TRYV(scrub(*log, erasure_bytes_max));
   }
   if (!status_) return status_;
   for (const auto& [shard, log] : logs_) {

@@ -3,7 +3,8 @@
 // complete once its manifest exists, which is written last. The calls block, and the class is not
 // thread-safe.
 //
-// Bounds: at most 32 MiB of records are buffered, and no file stays open.
+// Bounds: at most 32 MiB of records are buffered, and no file stays open. The ids of erased entities are held
+// for one log at a time.
 
 #include <cstddef>
 #include <filesystem>
@@ -12,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "host/features/backup/erasures.hpp"
 #include "host/features/backup/manifest.hpp"
 #include "journal/journal_tail.hpp"
 #include "journal/record_codec.hpp"
@@ -42,7 +44,8 @@ class ExportWriter final : public journal::TailSink {
 
   std::vector<ShardPositions> positions() const;
   // Removes the data of erased entities, adds the logs to the manifest, and makes the export durable.
-  Result<void> finish(Manifest& manifest);
+  // A log is rewritten once for each `erasure_bytes_max` of their ids.
+  Result<void> finish(Manifest& manifest, std::size_t erasure_bytes_max = 128 * 1024 * 1024);
 
  private:
   struct Log;
@@ -50,7 +53,8 @@ class ExportWriter final : public journal::TailSink {
   explicit ExportWriter(std::filesystem::path directory);
   void append(Log& log, std::string_view record);
   void flush(Log& log);
-  Result<void> scrub(Log& log);
+  Result<void> scrub(Log& log, std::size_t erasure_bytes_max);
+  Result<void> rewrite(Log& log, Erasures& erasures);
 
   const std::filesystem::path directory_;
   std::map<journal::LogShard, std::unique_ptr<Log>> logs_;

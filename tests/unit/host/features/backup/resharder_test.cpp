@@ -70,7 +70,8 @@ class TestExport {
     ++next->second.value;
     writer_->record(shard, bytes);
   }
-  void finish() { ASSERT_TRUE(writer_->finish(manifest)); }
+  // Each erasing record takes its own pass.
+  void finish() { ASSERT_TRUE(writer_->finish(manifest, 1)); }
 
   static inline int count = 0;
   const fs::path directory =
@@ -435,6 +436,26 @@ TEST(Resharder, NoImportedLogHasALightCheckpoint) {
           return success();
         }));
   }
+}
+
+TEST(ExportWriter, ScrubsInSeveralPassesIfTheErasedIdsExceedItsMemory) {
+  TestExport target({{"a", placement_of(1, "crc32")}});
+  for (const std::string_view id : {"x", "y", "z"})
+    target.append(target.home("a", id), journal::Snapshot{{id, 1, 1, "state"}, {}});
+  for (const std::string_view id : {"x", "z"}) {
+    journal::States erasing;
+    erasing.effects.erased = {&id, 1};
+    target.append(target.home("a", id), erasing);
+  }
+  target.finish();
+  std::string remaining;
+  EXPECT_TRUE(read_whole_records(target.directory, target.manifest.logs.at(0),
+                                 [&](const journal::Record& record) -> Result<void> {
+                                   if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body))
+                                     remaining += snapshot->state.entity;
+                                   return success();
+                                 }));
+  EXPECT_EQ(remaining, "y");
 }
 
 std::string refusal_of(const journal::RecordBody& first, const journal::RecordBody& second = journal::Renew{},
