@@ -31,6 +31,8 @@ shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
 shoal_add_module(enrich SOURCES enrich_module.cpp LINKS shoal::json)
 target_compile_options(enrich PRIVATE $<$<CONFIG:Release>:-O2>)
+shoal_add_module(orders SOURCES orders_module.cpp LINKS shoal::json shoal::msgpack)
+target_compile_options(orders PRIVATE $<$<CONFIG:Release>:-O2>)
 
 foreach(edition new_field new_state picky crashing)
   shoal_add_module(aircraft_${edition} SOURCES later_aircraft_module.cpp LINKS shoal::json)
@@ -220,6 +222,9 @@ shoal_kafka_test(journal_positions TIMEOUT 300)
 shoal_kafka_test(journal_start TIMEOUT 600)
 shoal_kafka_test(journal_year TIMEOUT 1800)
 shoal_kafka_test(kill TIMEOUT 1800)
+shoal_kafka_test(large_join TIMEOUT 900)
+set_property(TEST kafka.large_join PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ORDERS_MODULE=$<TARGET_FILE:orders>)
 shoal_kafka_test(leader_change TIMEOUT 900)
 shoal_kafka_test(moving_year TIMEOUT 900)
 shoal_kafka_test(pacing GATE TIMEOUT 600)

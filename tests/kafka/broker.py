@@ -49,6 +49,8 @@ broker.heartbeat.interval.ms=500
 log.retention.ms=-1
 log.cleaner.dedupe.buffer.size=2097152
 """
+# For `Broker.sent_bytes`: no segment is deleted, not even after its records are.
+KEEPS_SEGMENTS = {"log.initial.task.delay.ms": 86_400_000, "log.cleaner.enable": "false"}
 
 
 def reserve(port):
@@ -139,6 +141,15 @@ class Broker:
             return len(AdminClient(quiet).list_topics(timeout=2).brokers) == brokers
         except (OSError, KafkaException):
             return False
+
+    def stored_bytes(self):
+        return sum(segment.stat().st_size for segment in (self.folder / "data").glob("*/*.log"))
+
+    def sent_bytes(self):
+        """About what clients have fetched: all that the process has written, less its segments.
+        Requires KEEPS_SEGMENTS, and no restart."""
+        counters = pathlib.Path(f"/proc/{self.process.pid}/io").read_text(encoding="ascii").split()
+        return int(counters[counters.index("wchar:") + 1]) - self.stored_bytes()
 
     def stop(self):
         """A clean stop; the data stays."""

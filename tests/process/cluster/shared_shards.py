@@ -53,6 +53,7 @@ class SharedShards:
     tables = {"modules": [], "sharding": SHARDING}
     node = {}
     types_with_standbys = ()
+    seconds = SECONDS  # the timeout of `wait`
 
     def __init__(self, cluster, count):
         self.cluster = cluster
@@ -98,7 +99,7 @@ class SharedShards:
             answers = "".join(f"\n{host.name} has said: {host.last_answer}" for host in self.running)
             return f"{what}; {self}; the last error: {last}{answers}{self.logs()}"
 
-        return wait_until(holds, failure, SECONDS, every=0.1)
+        return wait_until(holds, failure, self.seconds, every=0.1)
 
     def wait_taken_by(self, hosts):
         """Until every shard is open at one of these, as the first of them knows."""
