@@ -1,13 +1,15 @@
-// raw_store DIRECTORY KEYS RECORDS: the floor of `state_cold`. For each record, one thread gets the counter
-// of a random key from RocksDB, and puts its next value. The database has the state store's settings, and is
-// first filled with all keys unless it exists. Prints records per second.
+// raw_store DIRECTORY KEYS RECORDS STATE_BYTES: the floor of `state_cold` and of the `large_` rows. For each
+// record, one thread gets the state of a random key from RocksDB, changes it, and puts it. The database has
+// the state store's settings, and is first filled with all keys unless it exists. Prints records per second.
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 
 #include <chrono>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <memory>
 #include <random>
@@ -18,7 +20,7 @@
 
 namespace {
 
-constexpr std::size_t state_bytes = 16;
+constexpr std::size_t counter_bytes = 16;
 constexpr std::size_t filled_at_once = 10'000;
 
 void check(const rocksdb::Status& status) {
@@ -29,10 +31,16 @@ void check(const rocksdb::Status& status) {
 
 std::string key_of(std::size_t number) { return "key-" + std::to_string(number); }
 
-void fill(rocksdb::DB& database, std::size_t keys) {
-  const std::string state(state_bytes, '\0');
+// A state is a counter of zeros, followed by bytes that cannot be compressed.
+void fill(rocksdb::DB& database, std::size_t keys, std::string state) {
+  std::mt19937_64 random(std::random_device{}());
   rocksdb::WriteBatch batch;
   for (std::size_t number = 1; number <= keys; ++number) {
+    for (std::size_t at = counter_bytes; at + sizeof(std::uint64_t) <= state.size();
+         at += sizeof(std::uint64_t)) {
+      const std::uint64_t word = random();
+      std::memcpy(&state[at], &word, sizeof(word));
+    }
     check(batch.Put(key_of(number - 1), state));
     if (number % filled_at_once != 0 && number != keys) continue;
     check(database.Write({}, &batch));
@@ -43,8 +51,8 @@ void fill(rocksdb::DB& database, std::size_t keys) {
 }  // namespace
 
 int main(int argument_count, char** arguments) {
-  if (argument_count != 4) {
-    std::fprintf(stderr, "usage: raw_store DIRECTORY KEYS RECORDS\n");
+  if (argument_count != 5) {
+    std::fprintf(stderr, "usage: raw_store DIRECTORY KEYS RECORDS STATE_BYTES\n");
     return 2;
   }
   const std::size_t keys = std::stoull(arguments[2]);
@@ -55,7 +63,7 @@ int main(int argument_count, char** arguments) {
       shoal::journal::database_options(shoal::journal::StoreOptions().cache_bytes, rocksdb::Env::Default()),
       arguments[1], &opened));
   const std::unique_ptr<rocksdb::DB> database(opened);
-  if (is_new) fill(*database, keys);
+  if (is_new) fill(*database, keys, std::string(std::stoull(arguments[4]), '\0'));
   std::mt19937_64 random(std::random_device{}());
   std::string state;
   const auto begin = std::chrono::steady_clock::now();

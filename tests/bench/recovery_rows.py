@@ -86,7 +86,8 @@ def cold_row(runs, count, keys=COLD_KEYS):
         marks = [reach(keys + (number + 1) * stretch) for number in range(count + 1)]
     rates = [(after - before) / (end - begin) for (before, begin), (after, end) in zip(marks, marks[1:])]
     with tempfile.TemporaryDirectory(prefix="shoal-bench-") as folder:
-        command = [runs.build / "bench_raw_store", pathlib.Path(folder) / "store", str(keys), str(stretch)]
+        store = pathlib.Path(folder) / "store"
+        command = [runs.build / "bench_raw_store", store, str(keys), str(stretch), "16"]
         floors = [float(subprocess.run(command, check=True, capture_output=True).stdout) for _ in rates]
     print(f"state_cold: host {list(map(round, rates))}, raw {list(map(round, floors))}", file=sys.stderr)
     return row("state_cold", "records/s", [list(zip(rates, floors))], COMMAND)
