@@ -199,7 +199,7 @@ class LaneLog {
   virtual bool has_capacity() const = 0;
   virtual std::size_t record_bytes_max() const = 0;
   // Returns how many bytes of the shared log this shard prevents from being deleted: everything since the
-  // start of its last committed checkpoint, or else since its claim. Returns 0 if each shard has its own log.
+  // start of its last committed checkpoint, in any owner's files. Returns 0 if each shard has its own log.
   // Requires: the shard is claimed, and neither failed nor closed.
   virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
   // The log's usage of the host's disk, which is zero if the log is stored elsewhere.

@@ -145,7 +145,8 @@ bool FileLaneLog::has_capacity() const {
 
 std::uint64_t FileLaneLog::retained_bytes(LogShard shard) const {
   const std::uint64_t end = end_.load(std::memory_order_relaxed);
-  return end - std::min(end, shards_.at(shard).needed_from.value);
+  const NeededFrom& needed = shards_.at(shard).needed;
+  return needed.inherited_bytes + end - std::min(end, needed.position.value);
 }
 
 void FileLaneLog::close(LogShard shard) {
@@ -172,7 +173,7 @@ void FileLaneLog::deliver(Outcome& outcome, LogListener& listener) {
   }
   if (const auto* refused = std::get_if<ClaimRefused>(&outcome)) return listener.claim_refused(*refused);
   if (const auto* needed = std::get_if<NeededFrom>(&outcome)) {
-    shards_.at(needed->shard).needed_from = needed->position;
+    shards_.at(needed->shard).needed = *needed;
     return;
   }
   if (const auto* committed = std::get_if<Committed>(&outcome)) return listener.committed(*committed);

@@ -107,6 +107,12 @@ class FileLaneLog : public LaneLog {
   bool is_stopping_ = false;  // makes `work` return soon
 
  private:
+  // The position of a committed claim or checkpoint. The shard needs nothing before it in this volume.
+  struct NeededFrom {
+    LogShard shard;
+    Position position;
+    std::uint64_t inherited_bytes;
+  };
   // [lane]
   struct Shard {
     Epoch epoch;
@@ -114,7 +120,7 @@ class FileLaneLog : public LaneLog {
     Sequence submitted;  // the sequence number of the last submitted record
     CommitBuffer::PartIndex part = 0;
     std::uint64_t part_of = 0;  // the number of the buffer that `part` refers to
-    Position needed_from{};
+    NeededFrom needed{};
   };
   using Shards = std::unordered_map<LogShard, Shard>;
   struct DiskFull {
@@ -123,11 +129,6 @@ class FileLaneLog : public LaneLog {
   struct DiskHasSpace {};
   struct ShardClosed {
     LogShard shard;
-  };
-  // The position of a committed claim or checkpoint. The shard needs nothing before that position.
-  struct NeededFrom {
-    LogShard shard;
-    Position position;
   };
   using Outcome = std::variant<Claimed, ClaimRefused, NeededFrom, Committed, Failed,
                                std::unique_ptr<FilledChunk>, ReadEnd, ShardClosed, DiskFull, DiskHasSpace>;
@@ -146,7 +147,9 @@ class FileLaneLog : public LaneLog {
   void do_claim(const ClaimRequest& request);
   bool write(CommitBuffer& buffer);
   void report(Outcome outcome);
-  void report_needed(LogShard shard) { report(NeededFrom{shard, log_->needed_from(shard)}); }
+  void report_needed(LogShard shard) {
+    report(NeededFrom{shard, log_->needed_from(shard), log_->inherited_by(shard)});
+  }
   void publish_end();
   void take_segment();
   void prepare_segment(const CommitBuffer& buffer);

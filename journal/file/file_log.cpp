@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "journal/file/identity.hpp"
+#include "journal/file/inherited_bytes.hpp"
 #include "journal/file/writer_file.hpp"
 #include "journal/record_codec.hpp"
 #include "shoal/base/assert.hpp"
@@ -160,6 +161,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
               claim.start,
               predecessor.checkpoint_begin,
               {}};
+  owned.inherited_bytes = inherited_bytes(storage_, owned.chain);
   SHOAL_TRY(fence, claims_.check_fence(*owned.file, owned.next_path));
   if (!is_committed(fence)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});
@@ -300,6 +302,7 @@ void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutc
     if (begun != owned.begun.end()) {
       deletable_[part.shard] = {part.epoch, part.through, begun->second};
       owned.needed_from = begun->second;
+      owned.inherited_bytes = 0;
       owned.begun.erase(owned.begun.begin(), std::next(begun));
       delete_what_may_go();
     }

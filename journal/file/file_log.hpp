@@ -125,6 +125,8 @@ class FileLog {
   // Returns the start of the shard's last committed checkpoint, or else of its claim. Everything from there
   // on is kept. Requires: this log owns the shard.
   Position needed_from(LogShard shard) const { return owned_.at(shard).needed_from; }
+  // See inherited_bytes.hpp. Requires: this log owns the shard.
+  std::uint64_t inherited_by(LogShard shard) const { return owned_.at(shard).inherited_bytes; }
   // Checks that no newer claim exists, and ends the ownership if one does. Requires: this log owns the shard.
   std::optional<Failed> check_fence(LogShard shard);
   // Ends the ownership, so that nothing more is committed in its epoch. Returns that epoch, or nullopt if
@@ -147,6 +149,7 @@ class FileLog {
     Sequence checkpoint_begin;           // of the last checkpoint that has ended in this epoch, or 0
     std::map<Sequence, Position> begun;  // unfinished checkpoints, with the commits in which they begin
     LogMemory::Extent extent{};          // may be null
+    std::uint64_t inherited_bytes = 0;
   };
   struct Predecessor {
     Link link;

@@ -34,12 +34,30 @@ void WriteBack::tick() {
     const std::size_t own = shard.states().ledger().id_bytes();
     id_bytes += own;
     if (largest == nullptr || own > largest->states().ledger().id_bytes()) largest = &shard;
-    if (shard.is_open() && !ctx_.is_draining() && ctx_.log->has_capacity())
-      shard.light_checkpoint().tick(shard.memory_bytes(), ctx_.options.light_checkpoint_bytes);
   });
+  if (!ctx_.is_draining()) begin_light_checkpoints();
   if (largest != nullptr && id_bytes > ctx_.options.stored_id_bytes_max) largest->states().forget_ids();
   is_under_way_ = true;
   step();
+}
+
+void WriteBack::begin_light_checkpoints() {
+  std::uint64_t lane_interval = 0;
+  bool has_large_shard = false;
+  for_each_shard([&](Shard& shard) {
+    if (!shard.is_open()) return;
+    lane_interval += 2 * std::max<std::uint64_t>(shard.memory_bytes(), ctx_.options.checkpoint_bytes / 4);
+    has_large_shard = has_large_shard || (shard.journal()->checkpoint().is_large() &&
+                                          shard.light_checkpoint().is_mostly_stored());
+  });
+  for_each_shard([&](Shard& shard) {
+    if (!shard.is_open() || !ctx_.log->has_capacity()) return;
+    LightCheckpoint::Tick tick{shard.memory_bytes(), ctx_.options.light_checkpoint_bytes};
+    const std::uint64_t retained =
+        has_large_shard ? ctx_.log->retained_bytes(shard.journal()->log_shard()) : 0;
+    if (retained > 0) tick.shared_log = {retained, 2 * lane_interval};
+    shard.light_checkpoint().tick(tick);
+  });
 }
 
 // All tables lose the same fraction, as if one clock hand went through all of them.

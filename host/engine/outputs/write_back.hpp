@@ -23,6 +23,7 @@ class WriteBack {
  private:
   template <class Visit>
   void for_each_shard(const Visit& visit) const;
+  void begin_light_checkpoints();
   bool step();
 
   LaneContext& ctx_;

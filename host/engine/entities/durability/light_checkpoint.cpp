@@ -27,29 +27,39 @@ bool LightCheckpoint::is_possible() const {
   return !needs_.unrecovered.needs_whole_log() && !context.flags().is_closing && !has_two_formats;
 }
 
+bool LightCheckpoint::is_mostly_stored() const {
+  ShardJournal& journal = *needs_.context.journal;
+  return journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
+         needs_.states.ledger().stored_count() > 2 * needs_.entities.size();
+}
+
 // It costs about as much as the shard has in memory, so it pays only if most of the shard is in the store.
-bool LightCheckpoint::is_due(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval) {
+bool LightCheckpoint::is_due(const Tick& tick) {
   ShardJournal& journal = *needs_.context.journal;
   const Checkpoint& full = journal.checkpoint();
   const std::size_t log_bytes = journal.log().total_bytes();
   const bool is_idle = ++ticks_ % idle_log_ticks == 0 &&
                        log_bytes - std::exchange(earlier_log_bytes_, log_bytes) < idle_log_bytes_max;
-  const bool is_mostly_stored = journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
-                                needs_.states.ledger().stored_count() > 2 * needs_.entities.size();
-  if ((!is_mostly_stored && !fixed_interval) || journal.committed() < full.last_begin().value) return false;
+  const bool is_wanted = tick.shared_log || tick.fixed_interval || is_mostly_stored();
+  if (!is_wanted || journal.committed() < full.last_begin().value) return false;
+  if (const auto& shared = tick.shared_log) {
+    retained_bytes_ = std::min(retained_bytes_, shared->retained_bytes);
+    if (shared->retained_bytes - retained_bytes_ >= shared->interval_bytes) return true;
+  }
   const std::size_t interval =
-      fixed_interval.value_or(2 * std::max<std::uint64_t>(full.interval_bytes_min(), memory_bytes));
+      tick.fixed_interval.value_or(2 * std::max<std::uint64_t>(full.interval_bytes_min(), tick.memory_bytes));
   const journal::ResumePoint& last = needs_.states.resume_point();
-  if (!last.is_set()) return full.log_bytes() >= interval;
+  if (!last.is_set()) return tick.shared_log || full.log_bytes() >= interval;
   // The end of a full checkpoint deletes the log before its start.
   return last.begin < full.last_begin() || full.bytes_since_light() >= (is_idle ? interval / 8 : interval);
 }
 
-void LightCheckpoint::tick(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval) {
+void LightCheckpoint::tick(const Tick& tick) {
   ShardJournal& journal = *needs_.context.journal;
   if (is_under_way() || !needs_.states.is_store_open() || needs_.states.awaits_light_checkpoint()) return;
-  if (is_due(memory_bytes, fixed_interval) && is_possible() && journal.log().may_write_light())
-    begin({journal.begin_light_checkpoint()});
+  if (!is_due(tick) || !is_possible() || !journal.log().may_write_light()) return;
+  retained_bytes_ = tick.shared_log.value_or(SharedLog{}).retained_bytes;
+  begin({journal.begin_light_checkpoint()});
 }
 
 void LightCheckpoint::replay(const journal::Record& record, const std::string& bookmark) {
@@ -121,6 +131,7 @@ void LightCheckpoint::clear() {
   pass_.reset();
   begun_.reset();
   replayed_.reset();
+  retained_bytes_ = 0;
   has_replayed_ = has_base_ = false;
 }
 

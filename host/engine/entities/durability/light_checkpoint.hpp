@@ -31,9 +31,21 @@ class LightCheckpoint {
 
   explicit LightCheckpoint(const Needs& needs) : needs_(needs) {}
 
-  // Begins one if it is due. Call it at each tick, with the shard's memory and with
-  // LaneOptions::light_checkpoint_bytes. Requires: the shard is open.
-  void tick(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval = {});
+  // A restart scans a log that the lane's shards share from their earliest light checkpoint. If one of them
+  // is mostly stored, all of them therefore write one whenever that log has grown by `interval_bytes`.
+  struct SharedLog {
+    std::uint64_t retained_bytes = 0;  // see LaneLog::retained_bytes
+    std::uint64_t interval_bytes = 0;
+  };
+  struct Tick {
+    std::uint64_t memory_bytes = 0;               // of the shard
+    std::optional<std::size_t> fixed_interval{};  // LaneOptions::light_checkpoint_bytes
+    std::optional<SharedLog> shared_log{};
+  };
+
+  bool is_mostly_stored() const;
+  // Begins one if it is due. Requires: the shard is open.
+  void tick(const Tick& tick);
   // Called for each log record of a read-ahead. `bookmark` is at or before it.
   void replay(const journal::Record& record, const std::string& bookmark);
   bool is_under_way() const { return pass_ || (replayed_ && has_base_); }
@@ -52,7 +64,7 @@ class LightCheckpoint {
   };
 
   bool is_possible() const;
-  bool is_due(std::uint64_t memory_bytes, std::optional<std::size_t> fixed_interval);
+  bool is_due(const Tick& tick);
   void begin(Pass pass);
   bool write_entities();
 
@@ -60,6 +72,7 @@ class LightCheckpoint {
   std::optional<Pass> pass_;
   std::uint32_t ticks_ = 0;
   std::size_t earlier_log_bytes_ = 0;  // at the last test for idleness
+  std::uint64_t retained_bytes_ = 0;   // of the shared log, when the last light checkpoint began
   // The following members belong to a read-ahead.
   std::optional<journal::ResumePoint> begun_;
   std::optional<Pass> replayed_;  // the latest complete one, which waits for its pass

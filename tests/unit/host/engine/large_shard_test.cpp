@@ -108,12 +108,25 @@ TEST_P(LargeShardTest, AClaimDoesNotRewriteIt) {
   Host& owner = start_filled();
   checkpoint(owner);
   const journal::Sequence begin = journal_of(owner).checkpoint().last_begin();
-  close(owner);
+  stop(owner);
   Host& cold = start(tally_);
   recover(cold);
   pass(1'000);
   EXPECT_EQ(journal_of(cold).checkpoint().last_begin(), begin);
   expect_all_rows(cold);
+}
+
+TEST_P(LargeShardTest, AMoveRewritesItOnlyToReleaseTheFilesOfTheFormerOwner) {
+  checkpoint_bytes_ = 64 * 1024;
+  Host& owner = start_filled();
+  checkpoint(owner);
+  const journal::Sequence begin = journal_of(owner).checkpoint().last_begin();
+  close(owner);
+  Host& next = start(tally_);
+  recover(next);
+  pass(1'000);
+  EXPECT_EQ(journal_of(next).checkpoint().last_begin() == begin, GetParam().is_kafka);
+  expect_all_rows(next);
 }
 
 INSTANTIATE_TEST_SUITE_P(Stored, LargeShardTest, testing::ValuesIn(with_stores), name_of);

@@ -319,6 +319,35 @@ TEST_F(LogThreadTest, AShardKeepsWhatStandsBehindItsLastCheckpoint) {
   EXPECT_GE(side.log->retained_bytes(idle), retained);
 }
 
+TEST_F(LogThreadTest, TheVolumesOfEarlierOwnersCountAsRetained) {
+  const auto run = [this] {
+    auto side = std::make_unique<Side>(*storage_, 16 * 1024);
+    side->claim(0);
+    const LogShard busy = side->claim(1);
+    Sequence last;
+    for (int i = 0; i < 200; ++i) last = side->append(busy);
+    side->log->submit();
+    side->wait_committed(busy, last);
+    return side;
+  };
+  const LogShard idle{type_number("list"), ShardId(0)};
+  const std::uint64_t one_run = run()->log->retained_bytes(idle);
+  run();
+  run();
+  const std::unique_ptr<Side> running = run();
+  EXPECT_GT(running->log->retained_bytes(idle), 2 * one_run);
+  EXPECT_LT(running->log->retained_bytes(idle), 5 * one_run);
+
+  Side next(*storage_, 16 * 1024);
+  next.claim(0);
+  next.claim(2);  // its outcome follows all those of the first claim
+  EXPECT_GT(next.log->retained_bytes(idle), UINT64_MAX / 4) << "the other volume may grow without limit";
+  const Sequence end = next.log->append(idle, CheckpointEnd{next.log->append(idle, CheckpointBegin{})});
+  next.log->submit();
+  next.wait_committed(idle, end);
+  EXPECT_LT(next.log->retained_bytes(idle), 1'024U);
+}
+
 TEST_F(LogThreadTest, ReadsHaveAllWhileSegmentsAreUsedAgain) {
   Side side(*storage_, 8 * 1024);
   const LogShard shard = side.claim(0);
