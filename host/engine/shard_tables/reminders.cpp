@@ -225,11 +225,13 @@ void Reminders::loaded(Row& row) {
   schedule(row);
 }
 
+// An alarm that merely waits for its entity holds the watermark, so it must not queue behind later ones.
 void Reminders::evicting(const Row& row) {
   const std::int64_t attempt_ms = time_at(row, attempt_at);
-  (row.key() == alarm_name ? event_time_ : clock_)
-      .evicted(row.view(), time_at(row, due_at),
-               attempt_ms > first_attempt_of(row) ? std::optional(attempt_ms) : std::nullopt);
+  const bool is_alarm = row.key() == alarm_name;
+  const bool is_delayed = is_alarm ? row.value()[failures_at] != 0 : attempt_ms > first_attempt_of(row);
+  (is_alarm ? event_time_ : clock_)
+      .evicted(row.view(), time_at(row, due_at), is_delayed ? std::optional(attempt_ms) : std::nullopt);
 }
 
 void Reminders::schedule(Row& row) { schedule(row, first_attempt_of(row)); }

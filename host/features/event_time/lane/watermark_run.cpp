@@ -99,6 +99,13 @@ OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
   return hold;
 }
 
+// Input that runs far ahead of the watermark would be evicted, and read again for each of its alarms.
+bool lacks_memory(ShardJournal& journal, const RowBudget& budget, const journal::LaneStore* store) {
+  if (store == nullptr) return budget.is_full();
+  return journal.reminders().write_back().has_holes() && journal.reminders().earliest_alarm() &&
+         budget.bytes_used.load(std::memory_order_relaxed) >= budget.bytes_max / 2;
+}
+
 }  // namespace
 
 // What is the same for all shards of a type.
@@ -282,8 +289,7 @@ WatermarkReport WatermarkRun::report_of(const Shard& shard) const {
   if (!shard.is_durable()) return {};
   const ShardWatermarks& own = shard.journal()->watermarks();
   const auto& budget = ctx_.shards.find(shard.type_number())->plan.policy.row_budget;
-  // With a state store, rows do not wait in memory for their windows to close.
-  const bool is_memory_full = ctx_.store == nullptr && budget != nullptr && budget->is_full();
+  const bool is_memory_full = budget != nullptr && lacks_memory(*shard.journal(), *budget, ctx_.store.get());
   const bool awaits_unstash = !shard.input_skips().waiting.stashes().empty();
   return {shard.type_number(), shard.id(), own.logged(), is_memory_full, awaits_unstash, own.awaited_ms()};
 }
