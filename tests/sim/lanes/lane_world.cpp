@@ -216,6 +216,7 @@ void LaneWorld::start_host() {
 void LaneWorld::remove_ended() {
   std::erase_if(hosts_, [this](const auto& host) {
     if (host->has_ended()) {
+      host->sender().flush();
       trace(host->number(), "has ended");
       disk_->kill(host->number());
     }

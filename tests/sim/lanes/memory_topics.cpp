@@ -189,6 +189,12 @@ void MemorySender::go_on() {
   if (!arrived_.empty()) options_.on_reports(std::exchange(arrived_, {}));
 }
 
+void MemorySender::flush() {
+  for (const Queued& queued : std::exchange(queued_, {})) {
+    if (!options_.topics->rejects(queued.record)) options_.topics->on_sunk(queued.record);
+  }
+}
+
 void MemorySender::die() {
   is_dead_ = true;
   std::set<std::optional<std::string>> ended;  // those of a key arrive in order, or not at all

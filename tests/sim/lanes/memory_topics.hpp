@@ -129,6 +129,8 @@ class MemorySender final : public kafka::RecordSender {
   // One record arrives, or those that have are reported.
   void go_on();
   bool is_idle() const { return queued_.empty() && arrived_.empty() && !is_full_reported_; }
+  // Its host ends in order, and so waits until everything has arrived.
+  void flush();
   // Its host is killed: of what has not arrived some does.
   void die();
 
