@@ -117,8 +117,11 @@ std::optional<journal::ReadState> InactiveStates::read_now(std::string_view id, 
   return may_have ? context_.journal->store().state(id) : std::nullopt;
 }
 
+// A store that is about to be emptied must not answer. The first replayed record decides whether it is.
 void InactiveStates::forget_ids() {
-  if (!is_store_open() || !stored_.knows_ids() || is_store_outdated_ || written_ < emptying_write_) return;
+  const bool may_be_emptied =
+      (is_start_unchecked_ && !context_.is_open()) || is_store_outdated_ || written_ < emptying_write_;
+  if (!is_store_open() || !stored_.knows_ids() || may_be_emptied) return;
   stored_.forget_ids(
       context_.journal->store(),
       std::max<std::size_t>(stored_.stored_count(), is_store_as_left_ ? found_mark_.state_count : 0));
