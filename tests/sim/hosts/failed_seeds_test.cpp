@@ -20,6 +20,12 @@ TEST(HostsWorld, LosesNoTellOfAHostThatJoinsAfterAFarewell) {
   EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
 }
 
+// The first read of a new shard's log is the reload after a failed turn, from a light checkpoint.
+TEST(HostsWorld, DoesNotTakeAReloadForARecovery) {
+  const Outcome outcome = run(random_runs()[0], 3, HostsBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
+}
+
 // In these a new coordinator takes over in the middle of a move.
 TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
   for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL, 1'898ULL}) {

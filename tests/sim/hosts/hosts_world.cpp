@@ -257,6 +257,8 @@ void HostsWorld::check_doubts(const Host& host) {
         .load();
   };
   if (oracle_.is_gentle() && host.sum(lost) > 0) oracle_.breach("messages are in doubt without a fault");
+  const auto rebuilds = [](const engine::LaneCounters& lane) { return lane.store_rebuilds.load(); };
+  if (oracle_.is_gentle() && host.sum(rebuilds) > 0) oracle_.breach("a store is rebuilt without a fault");
 }
 
 void HostsWorld::remove(std::size_t node) {

@@ -52,7 +52,7 @@ void Recovery::replay(Turn& turn, const journal::Record& record) {
 }
 
 void Recovery::replay_entities(Turn& turn, const journal::Record& record) {
-  states_.note_replayed(record.header);
+  if (!context_.is_open()) states_.note_replayed(record.header);
   if (states_.is_resumed() && !std::exchange(is_sampled_, true)) [[unlikely]] {
     for (const std::string& id : context_.journal->store().sample(placement_sample_size)) check_placement(id);
   }
