@@ -193,9 +193,9 @@ void Rows::erase(std::string_view entity, std::string_view key) {
   if (row == nullptr) return;
   counts_.remove(key);
   if (row->flags.is_stored) write_back_.erasing(*row);
-  // With a hole on one side only, a bound must keep the two sides apart.
+  // Next to a hole, a bound keeps the two sides apart, and saves a read if the key is put again.
   const bool has_hole = row->flags.has_hole;
-  if (!has_holes() || is_known(tree_.seek(entity, key, SHOAL_SEEK_BEFORE)) != has_hole)
+  if (!has_holes() || (!has_hole && is_known(tree_.seek(entity, key, SHOAL_SEEK_BEFORE))))
     return tree_.erase(*row);
   tree_.put({entity, key}).flags = {.is_bound = true, .has_hole = has_hole};
 }
