@@ -43,8 +43,8 @@ class MemoryBudget {
   // For the host: the queue of the sinks' producer, and the state store's cache.
   std::size_t producer_bytes() const;
   std::size_t store_cache_bytes() const;
-  // For the host: rows and reminders. Their percentage applies to the whole limit.
-  std::uint64_t row_bytes() const { return limit_bytes_ / 100 * row_percent_; }
+  // For the host: rows and reminders.
+  std::uint64_t row_bytes() const { return share(row_percent_); }
   // For each type: the window that deduplicates requests.
   std::size_t request_window_bytes(const EntityType& type) const;
 

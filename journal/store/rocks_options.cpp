@@ -25,8 +25,8 @@ constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 constexpr double memtable_filter_share = 0.03;
 constexpr std::size_t memtable_bytes_max = 64 * 1024 * 1024;
 constexpr int cache_shard_bits = 4;
+constexpr int level_0_files_max = 4;  // each read probes the filters of all of them
 // A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
-constexpr int level_0_files_max = 8;
 constexpr double level_size_ratio = 5;
 // A file is compacted early if it has a long run of deletions, which each scan would have to step over.
 constexpr std::size_t deletion_window_keys = 16'384;
@@ -52,7 +52,7 @@ class RowPrefix final : public rocksdb::SliceTransform {
 }  // namespace
 
 // A restart replays what the memtables held, so they do not grow with a large cache.
-std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 8, memtable_bytes_max); }
+std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 4, memtable_bytes_max); }
 
 rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits);
@@ -64,10 +64,13 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   // from the disk again for each request.
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
+  table.pin_l0_filter_and_index_blocks_in_cache = true;
   rocksdb::Options database;
   database.prefix_extractor = std::make_shared<RowPrefix>();
   database.table_properties_collector_factories.push_back(
       rocksdb::NewCompactOnDeletionCollectorFactory(deletion_window_keys, deletion_window_deletions_max));
+  // A compaction holds the index and the filter of its output file in memory.
+  database.target_file_size_base = std::min<std::uint64_t>(database.target_file_size_base, cache_bytes);
   database.target_file_size_multiplier = 2;  // so that the open files cover a large store
   database.level_compaction_dynamic_level_bytes = true;
   database.level0_file_num_compaction_trigger = level_0_files_max;
@@ -84,7 +87,7 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   database.memtable_whole_key_filtering = true;
   database.memtable_prefix_bloom_size_ratio = memtable_filter_share;
   database.write_buffer_size = memtable_bytes(cache_bytes);
-  database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 4, cache);
+  database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 2, cache);
   database.max_total_wal_size = 8 * database.write_buffer_size;
   database.max_open_files = open_files_max;
   database.max_background_jobs = background_jobs;
