@@ -84,6 +84,10 @@ class LaneWorld::Host {
   bool has_tells() const { return lane_->counters().waiting.tells > 0; }
   // Of any shard, by its unacknowledged tells.
   bool is_blocked() const;
+  bool has_closing_letters() const {
+    constexpr auto no_shard = static_cast<std::size_t>(engine::DeadLetterReason::no_shard);
+    return lane_ != nullptr && lane_->counters().message_dead_letters_by_reason[no_shard] > 0;
+  }
   bool has_asks() const { return lane_->counters().waiting.asks > 0; }
   // That the sink has refused, likewise.
   bool has_refused() const;

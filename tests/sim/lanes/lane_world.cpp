@@ -217,6 +217,7 @@ void LaneWorld::remove_ended() {
   std::erase_if(hosts_, [this](const auto& host) {
     if (host->has_ended()) {
       host->sender().flush();
+      if (pipelines_ && host->has_closing_letters()) pipelines_->oracle().host_abandoned_asks();
       trace(host->number(), "has ended");
       disk_->kill(host->number());
     }

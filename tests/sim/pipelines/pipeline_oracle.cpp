@@ -239,8 +239,8 @@ std::string PipelineOracle::unfinished(StepNumber number) const {
   if (step.cause != Cause::reply) return "";
   if (is_logged && step.ending == Ending::fail && seen.turns > 0 && seen.letters.size() < sent)
     return lacks(dead_letters, "has no dead letter");
-  // An ordered ask that is cut off has no `on_reply` if its record is read again.
-  const bool is_read_again = step.parallelism != 0 && holds_record(step.parent);
+  // An ask that is abandoned, or ordered and cut off, has no `on_reply` if its record is read again.
+  const bool is_read_again = (step.parallelism != 0 || has_abandoned_asks_) && holds_record(step.parent);
   const std::size_t replies = is_read_again ? std::min<std::size_t>(sent, 1) : sent;
   if ((is_logged || !has_crashes_) && completions(number) + seen.too_late < replies)
     return lacks(one_reply, "has not run");

@@ -51,6 +51,8 @@ class PipelineOracle {
   void committed(StepNumber record);
   // Entities without a log may have lost their open asks.
   void host_crashed() { has_crashes_ = true; }
+  // A host has ended with dead letters, which may be the asks that followed its last cut-off.
+  void host_abandoned_asks() { has_abandoned_asks_ = true; }
   void host_paused() { has_pauses_ = true; }
 
   // --- in quiet
@@ -103,6 +105,7 @@ class PipelineOracle {
   std::deque<Seen> seen_;
   std::map<std::string, StepNumber> asks_by_request_id_;
   bool has_crashes_ = false;
+  bool has_abandoned_asks_ = false;
   bool has_pauses_ = false;
 };
 
