@@ -25,6 +25,8 @@ constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 constexpr double memtable_filter_share = 0.03;
 constexpr std::size_t memtable_bytes_max = 64 * 1024 * 1024;
 constexpr int cache_shard_bits = 4;
+// Hot states and rows are in the lanes' memory anyway, so data blocks must not displace indexes and filters.
+constexpr double index_cache_share = 0.9;
 constexpr int level_0_files_max = 4;  // each read probes the filters of all of them
 // A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
 constexpr double level_size_ratio = 5;
@@ -55,7 +57,7 @@ class RowPrefix final : public rocksdb::SliceTransform {
 std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 4, memtable_bytes_max); }
 
 rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
-  const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits);
+  const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits, false, index_cache_share);
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = cache;
   table.cache_index_and_filter_blocks = true;
