@@ -272,7 +272,7 @@ TEST_P(DurableReplacementTest, ALargeShardIsRewrittenOnlyForEventsOrOtherShapes)
   checkpoint_bytes_ = 1'000;
   start({one.type});
   ask("a0", "+" + std::string(20'000, 'x'));
-  EXPECT_TRUE(states_.has_checkpoint(shard));
+  EXPECT_TRUE(comes_true([&] { return journal_.checkpoints_of(shard) > 0; }));
   replace(one, alike);
   const std::size_t checkpoints = journal_.checkpoints_of(shard);
   EXPECT_EQ(checkpoints > 1, GetParam() == Kind::events);

@@ -79,7 +79,10 @@ TEST_F(RowTurnsPart, RowsOutliveTheirShardButNotAFailedTurnOrAnErasure) {
   EXPECT_EQ(keys_of("a0"), "123");
   EXPECT_EQ(type_counters().rows, 3U);
   shard().journal()->rows().put("b0", "1", "");
-  EXPECT_THAT(ids_in_memory(shard()), testing::Contains("b0")) << "a reset erases it without a state too";
+  std::vector<std::string> ids;
+  for_each_id_with_rows(shard(), {0, std::uint64_t{1} << 32},
+                        [&ids](std::uint64_t, std::string_view id) { ids.emplace_back(id); });
+  EXPECT_THAT(ids, testing::Contains("b0")) << "a reset erases it without a state too";
   ASSERT_TRUE(shard().erase(ctx_.turn, "a0", now_ns_));
   EXPECT_EQ(keys_of("a0"), "");
 }

@@ -33,6 +33,7 @@ TEST_F(RecoveryPart, EventsContinueTheStoredStateAndAreAppliedOnce) {
 }
 
 TEST_F(RecoveryPart, AFailedReadOfAStateDiscardsTheStore) {
+  replay("b", 1, "x");
   store.content.is_damaged = true;
   replay("a", 2, "y");
   EXPECT_FALSE(recovery.has_found_all(turn));
