@@ -29,6 +29,7 @@ ASKS = 3
 # This host has no ingress, retrying ask or event time. The tests of those features read their metrics.
 UNUSED_HERE = ("shoal_health_issues", "shoal_ingress_", "shoal_retrying_asks", "shoal_standby_")
 OF_TIMED_SOURCES = "aligned disorder future idle late no_time partition_aligned partition_watermark".split()
+UNUSED_HERE += ("shoal_type_recover",)
 UNUSED_HERE += ("shoal_type_watermark", *(f"shoal_source_{name}" for name in OF_TIMED_SOURCES))
 SAMPLE = re.compile(r'(\w+)(?:\{((?:\w+="(?:[^"\\]|\\.)*",?)*)\})? (\S+)')
 
