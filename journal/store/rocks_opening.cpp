@@ -132,7 +132,8 @@ Result<Begun> open_database(const StoreOptions& options) {
 }
 
 bool has_capacity(const StoreOptions& options) {
-  std::uintmax_t bytes = memtable_bytes(options.cache_bytes);
+  constexpr std::size_t headroom_bytes_max = 8 * 1024 * 1024;
+  std::uintmax_t bytes = std::min(options.cache_bytes / 8, headroom_bytes_max);
   std::error_code failed;
   for (std::filesystem::directory_iterator entry(options.directory, failed), end; !failed && entry != end;
        entry.increment(failed)) {

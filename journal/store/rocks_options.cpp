@@ -51,10 +51,10 @@ class RowPrefix final : public rocksdb::SliceTransform {
   bool InDomain(const rocksdb::Slice& key) const override { return !Transform(key).empty(); }
 };
 
-}  // namespace
-
 // A restart replays what the memtables held, so they do not grow with a large cache.
 std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 4, memtable_bytes_max); }
+
+}  // namespace
 
 rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits, false, index_cache_share);

@@ -7,8 +7,6 @@
 
 namespace shoal::journal {
 
-// The size at which a memtable is flushed.
-std::size_t memtable_bytes(std::size_t cache_bytes);
 // The block cache and the memtables share `cache_bytes`. `env` must outlive the database.
 rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env);
 
