@@ -8,6 +8,7 @@ set(catalog_environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_CATALOG_1_MODULE
 shoal_process_tests(rows SUBJECTS host cluster LONG million TIMEOUT 600 ENVIRONMENT ${catalog_environment})
 if(NOT SHOAL_SANITIZER)  # whose library must be loaded first
   add_library(slow_disk MODULE slow_disk.cpp)
+  set_target_properties(slow_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
   shoal_process_tests(rows SUBJECTS disk TIMEOUT 600
     ENVIRONMENT ${catalog_environment} SHOAL_SLOW_DISK=$<TARGET_FILE:slow_disk>)
 endif()
