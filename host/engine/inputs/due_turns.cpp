@@ -18,9 +18,10 @@ constexpr std::uint64_t ticks_a_second = 10;
 }  // namespace
 
 bool DueTurns::run_reminders() {
-  ctx_.shared_state.are_reminders_due = false;
+  // Reading due reminders from the store would refill the memory whose eviction their turns wait for.
+  ctx_.shared_state.are_reminders_due = ctx_.shared_state.are_rows_full;
   const auto& shards = ctx_.shards.durable();
-  if (shards.empty() || ctx_.is_draining()) return false;
+  if (shards.empty() || ctx_.is_draining() || ctx_.shared_state.are_rows_full) return false;
   const Outflow::Turns turns(outflow_);
   ctx_.slice.begin();
   const std::int64_t now_ms = ctx_.turn.abi()->now_ns / ns_per_ms;

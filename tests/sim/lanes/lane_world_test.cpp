@@ -272,6 +272,8 @@ TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   EXPECT_TRUE(run.breaches.empty()) << run.breaches.front();
   // A release reaches a standby in the middle of a checkpoint.
   EXPECT_EQ(run_lane_standbys(136, LaneBug::none).breaches, std::vector<std::string>{});
+  // More reminders are due than fit into memory.
+  EXPECT_EQ(run_lanes_that_close(63).breaches, std::vector<std::string>{});
   // A shard drops its stored ids before its recovery finds the store outdated.
   EXPECT_EQ(run_lane_erasures(101, LaneBug::none).breaches, std::vector<std::string>{});
 }
