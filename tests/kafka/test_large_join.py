@@ -42,6 +42,7 @@ else:
     STATE_BYTES = 96 * MIB
     MEMORY, JOURNAL = {"row_memory_percent": 1}, {"checkpoint_size": "1MiB"}
 ORDERS = STATE_BYTES // NOTE_BYTES
+TAILS_BYTES_MAX = 80 * MIB  # the logs' tails take about half of that, whatever the size of the state
 
 
 class LargeShards(SharedShards):
@@ -159,7 +160,7 @@ class LargeJoin(unittest.TestCase):
         self.shards.kill_anyone()
         fetched = fetched_again() - before
         print(f"a failover and a restart have fetched {fetched / MIB:.1f} MiB")
-        self.assertLess(fetched, STATE_BYTES // 3, self.shards)
+        self.assertLess(fetched, TAILS_BYTES_MAX, self.shards)
 
     def check_results(self):
         shards = self.shards
