@@ -207,7 +207,7 @@ ShedCandidates ShardTable::shed(const ShedCommand& command) {
     if (type.plan.policy.is_shed) type.for_each_with_readers([&shards](const Shard&) { ++shards; });
   }
   ShedCandidates candidates;
-  for (const LaneType& type : types()) {
+  for (LaneType& type : types_.values()) {
     if (!type.plan.policy.is_shed) continue;
     double total = 0;
     double full = 0;
