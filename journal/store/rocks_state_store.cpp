@@ -80,9 +80,9 @@ class RocksStateStore final : public StateStore {
     if (status.ok()) status = batch.Put(mark_key(shard), value);
     if (status.ok()) status = add(shard, changes.rows, batch);
     if (status.ok()) status = add(shard, changes.states, batch);
-    rocksdb::WriteOptions sorted;
-    sorted.memtable_insert_hint_per_batch = true;
-    if (status.ok()) status = opening_.database->Write(sorted, &batch);
+    // No `memtable_insert_hint_per_batch`: RocksDB shares that hint between its skip lists of keys and of
+    // range deletions, so a batch that has both corrupts the memtable.
+    if (status.ok()) status = opening_.database->Write({}, &batch);
     const std::lock_guard known_lock(known_mutex_);
     if (opening_.disk->has_stopped()) {
       known_[shard].unconfirmed_mark = std::move(value);

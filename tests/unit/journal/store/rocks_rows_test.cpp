@@ -2,6 +2,7 @@
 // writes and scans against a std::map, in memtables and in files; and files that are changed or cut.
 #include <map>
 #include <random>
+#include <thread>
 
 #include "journal/store/store_codec.hpp"
 #include "tests/store_order.hpp"
@@ -55,6 +56,18 @@ TEST_F(RocksRowsTest, ReadsAndScansAreAsInAMap) {
     ASSERT_EQ(store_->read_row(stored_shard, scan.from).value(),
               model.contains(scan.from) ? std::optional(model[scan.from]) : std::nullopt);
   }
+}
+
+TEST_F(RocksRowsTest, LanesMayDropAndWriteRowsAtTheSameTime) {
+  const auto lane = [this](LogShard shard) {
+    for (int round = 0; round < 300; ++round) {
+      const RowWrite next{key_, std::to_string(round)};
+      ASSERT_TRUE(store_->write(shard, {.rows = {&next, 1}, .drops_rows = true}, mark_at(5)));
+      ASSERT_EQ(row(shard), next.value);
+    }
+  };
+  std::vector<std::jthread> lanes;
+  for (std::uint32_t shard = 0; shard < 8; ++shard) lanes.emplace_back(lane, LogShard{{}, ShardId(shard)});
 }
 
 TEST_F(RocksRowsTest, RowsAreDroppedWithTheirShardOrBeforeABatch) {
