@@ -274,8 +274,14 @@ class Durable(unittest.TestCase):
         host.start_ready()
         data = host.folder / "data/journal/data"
         added = 0
-        # So much that a segment is freed, which is kept to be used again.
-        while not list(data.glob("*.spare")):
+
+        def is_paused_with_a_spare():
+            """A freed segment is kept as a spare, which a running host may reuse at any moment."""
+            host.pause()
+            os.waitpid(host.process.pid, os.WUNTRACED)
+            return any(data.glob("*.spare")) or host.resume()
+
+        while not is_paused_with_a_spare():
             self.assertEqual(200, host.ask("register", "small", "add", {"by": 1})[0])
             self.assertEqual(200, host.ask("register", "large", "fill", {"bytes": 400_000 + added})[0])
             added += 1
