@@ -13,6 +13,7 @@ namespace {
 // in flight, the store need not wait for the lane.
 constexpr std::size_t write_bytes = 512 * 1024;
 constexpr std::uint64_t writes_in_flight_max = 2;
+constexpr const char* lost_start = "the light checkpoint at which the log was read";
 
 StoredStates::Backlogs backlogs_of(const ShardContext& context) {
   ShardSharedState& lane = *context.shared_state;
@@ -66,7 +67,9 @@ void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark)
   are_rows_outdated_ = !found_mark_.row_counts.empty();
   mark_.checkpoint_begin = found_mark_.checkpoint_begin;
   mark_.checkpoint_end = found_mark_.checkpoint_end;
-  if (!context_.journal->is_reading_ahead()) context_.journal->read(choose_start(found_mark_));
+  if (!context_.journal->is_reading_ahead()) return context_.journal->read(choose_start(found_mark_));
+  // A reader has asked for the log before the mark was validated. An earlier reader may have advanced it.
+  if (found_mark_.resume.begin < start_.begin) discard_store(lost_start);
 }
 
 void InactiveStates::close_store() {
@@ -87,10 +90,9 @@ bool InactiveStates::accept_absence(std::string_view id) {
 
 void InactiveStates::check_start(const journal::RecordHeader& first) {
   ShardJournal& journal = *context_.journal;
-  if (first.kind == journal::RecordKind::light_begin && first.sequence.value > 1) {
-    // The writes of an earlier reader may have advanced the mark since `find_start`.
-    if (first.sequence != start_.begin || found_mark_.resume.begin < start_.begin)
-      return discard_store("the light checkpoint at which the log was read");
+  const bool is_light = first.kind == journal::RecordKind::light_begin;
+  if (first.sequence.value > 1 && (is_light || first.sequence == start_.begin)) {
+    if (!is_light || first.sequence != start_.begin) return discard_store(lost_start);
     is_resumed_ = true;
     are_rows_outdated_ = false;
     mark_.resume = start_;

@@ -88,6 +88,24 @@ TEST_P(LargeShardTest, AStandbyFollowsLightCheckpointsAndRestartsAtOne) {
   expect_all_rows(after);
 }
 
+// A store that has outlived a restore names a position that means nothing in the imported log.
+TEST_P(LargeShardTest, AStandbyDoesNotStartAtTheMarkOfAnotherJournal) {
+  Host* owner = &start_filled();
+  for (const bool is_beyond_end : {false, true}) {
+    MemoryStates& states = stores_.emplace_back();
+    journal::StoreMark mark{journal::Epoch{1}, journal::OwnerId{999}};
+    mark.resume.begin = journal::Sequence{is_beyond_end ? 1'000'000 : journal_of(*owner).appended() - 5};
+    mark.resume.settings = journal_of(*owner).light_settings();
+    ASSERT_TRUE(states.write(log_shard(), {}, mark));
+    Host& standby = start_reader(tally_, &states);
+    catch_up(standby);
+    ASSERT_GT(states.written, 150U) << "it has read the whole log";
+    close(*std::exchange(owner, &standby));
+    recover(standby);
+    expect_all_rows(standby);
+  }
+}
+
 TEST_P(LargeShardTest, AFailedReadThatTheHandlerCatchesIsNeitherAMissingRowNorAFailure) {
   Host& host = start_filled();
   run_until([&] { return journal_of(host).rows().bytes() < 1'000; });
