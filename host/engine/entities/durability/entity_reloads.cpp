@@ -26,6 +26,7 @@ journal::ReadFrom EntityReloads::start() {
   is_reading_ = std::exchange(is_pending_, false);
   StoredStates& stored = states_.ledger();
   const journal::ResumePoint& point = states_.resume_point();
+  reads_whole_log_ = !point.is_set();
   for (const std::string& id : reloading_) {
     const std::uint64_t hash = hash_of(id);
     const journal::SharedState unwritten = stored.find(id);
@@ -41,7 +42,9 @@ journal::ReadFrom EntityReloads::start() {
   return point.is_set() ? journal::ReadFrom{point.begin, point.bookmark} : journal::Sequence{1};
 }
 
-void EntityReloads::finish(const std::function<void(const std::string&)>& reloaded) {
+void EntityReloads::finish(bool has_given_up, const std::function<void(const std::string&)>& reloaded) {
+  // The states that are released below may be older than a light checkpoint that has ended meanwhile.
+  if (has_given_up && reads_whole_log_) states_.forget_resume_point();
   StoredStates& stored = states_.ledger();
   ++finished_;
   is_reading_ = false;

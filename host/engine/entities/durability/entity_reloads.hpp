@@ -37,7 +37,8 @@ class EntityReloads {
   // Whether the current reload includes this entity.
   bool includes(std::string_view id) const { return reloading_.contains(std::string(id)); }
   // Ends the reload, and calls `reloaded` with the id of each entity that the reload included.
-  void finish(const std::function<void(const std::string&)>& reloaded);
+  // `has_given_up`: the replay could not bring every entity up to date.
+  void finish(bool has_given_up, const std::function<void(const std::string&)>& reloaded);
 
   // `finished` counts the finished reloads. `wanted` also counts the reload in progress and the pending
   // reload, if any.
@@ -57,6 +58,7 @@ class EntityReloads {
   std::unordered_set<std::string> reloading_;
   bool is_pending_ = false;
   bool is_reading_ = false;
+  bool reads_whole_log_ = false;
   std::uint64_t finished_ = 0;
   std::uint64_t puts_ = 0;  // the value of StoredStates::puts when the last reload ended
 };

@@ -386,7 +386,7 @@ void Recovery::reloaded(Turn& turn) {
   // The replayed states are older than their entities were, so they stay held, and never reach the store.
   if (is_abandoned() || context_.journal->store().has_failed()) return;
   add_stateless(turn);
-  reloads_.finish([&](const std::string& id) {
+  reloads_.finish(unrecovered_.needs_whole_log(), [&](const std::string& id) {
     Entity* entity = entities_.find(id, hash_of(id));
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr) return;

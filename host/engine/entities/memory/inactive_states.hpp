@@ -69,6 +69,11 @@ class InactiveStates {
   bool is_resumed() const { return is_resumed_; }
   // The last light checkpoint that the store and the pending writes cover. It may be unset.
   const journal::ResumePoint& resume_point() const { return mark_.resume; }
+  // Makes recoveries read the whole log, until the next light checkpoint ends.
+  void forget_resume_point() {
+    mark_.resume = {};
+    ended_light_.reset();
+  }
   // Returns the entity's state if only the store has it. Waits for the store.
   std::optional<journal::ReadState> read_now(std::string_view id, std::uint64_t hash) const;
   // Frees the set of stored ids, if the store can answer in its place.
