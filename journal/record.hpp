@@ -172,6 +172,8 @@ struct StoredState {
   std::uint64_t revision = 0;  // counts the entity's events or, with durability `state`, its states, from 1
   std::uint32_t version = 0;   // the version of the state's encoding
   std::string_view bytes;
+  // The state covers the entity's log records before this one. Only the state store keeps it; it may be 0.
+  Sequence as_of{};
   friend bool operator==(const StoredState&, const StoredState&) = default;
 };
 

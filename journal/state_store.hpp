@@ -36,12 +36,13 @@ struct ReadState {
   std::uint64_t revision = 0;
   std::uint32_t version = 0;
   std::string bytes;
+  Sequence as_of{};
 
-  StoredState view() const { return {entity, revision, version, bytes}; }
+  StoredState view() const { return {entity, revision, version, bytes, as_of}; }
 };
 
 inline ReadState copy_of(const StoredState& state) {
-  return {std::string(state.entity), state.revision, state.version, std::string(state.bytes)};
+  return {std::string(state.entity), state.revision, state.version, std::string(state.bytes), state.as_of};
 }
 
 // The upper half of the XXH3 hash of an id. A lane's hash tables can be scanned by the same tags.

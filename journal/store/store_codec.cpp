@@ -153,6 +153,7 @@ std::string state_value(std::string_view key, const StoredState& state) {
   return value_of(key, [&](auto& sink) {
     sink.put(state.revision);
     sink.put(state.version);
+    sink.put(state.as_of.value);
     sink.put_bytes(state.bytes);
   });
 }
@@ -194,6 +195,7 @@ std::optional<StoredState> state_of(std::string_view key, std::string_view value
   state.entity = entity_of(key);
   state.revision = fields->number();
   state.version = fields->number_of<std::uint32_t>();
+  state.as_of = Sequence(fields->number());
   if (!fields->ok()) return std::nullopt;
   state.bytes = fields->rest();
   return state;

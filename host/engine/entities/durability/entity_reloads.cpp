@@ -35,7 +35,6 @@ journal::ReadFrom EntityReloads::start() {
       // unwritten state of its successor. A tombstone therefore holds that state's place in the write order.
       if (unwritten) stored.put_tombstone(id, hash, StoredStates::held);
     } else if (const auto base = unwritten ? std::optional(*unwritten) : states_.read_now(id, hash)) {
-      // As in a recovery, such an erasure is in the log's tail, and discards whatever precedes it.
       stored.put(base->view(), hash, StoredStates::held);
     }
   }

@@ -88,7 +88,9 @@ journal::StoredState EntitySnapshots::saved(const Entity& entity) const {
 
 void EntitySnapshots::store_saved(Entity& entity, std::uint64_t needs) {
   if (std::exchange(ShardEntities::durable(entity).is_uncounted, false)) states_.ledger().count_new();
-  states_.retain(saved(entity), entity.hash(), needs);
+  journal::StoredState state = saved(entity);
+  state.as_of = states_.position();
+  states_.retain(state, entity.hash(), needs);
 }
 
 void EntitySnapshots::retain(Turn& turn, Entity& entity) {

@@ -76,7 +76,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record) {
       if (unrecovered_.logged_revision(turn_record->entity) > 0 && is_wanted(turn_record->entity))
         unrecovered_.keep_whole_log(turn_record->entity, turn_record->revision);
     } else if (is_wanted(turn_record->entity)) {
-      replay_events(turn, *turn_record);
+      replay_events(turn, *turn_record, record.header.sequence);
     }
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
     for (auto rest = states->entities; !rest.empty();) {
@@ -115,12 +115,14 @@ bool Recovery::is_stored(const journal::StoredState& snapshot, std::uint64_t has
     return ledger.was_put(snapshot.entity, hash) && ledger.is_in_store(snapshot.entity, hash);
   ledger.stop_tracking();
   if (ledger.peek(snapshot.entity, hash)) return false;
-  const auto stored = states_.read_now(snapshot.entity, hash);
+  auto stored = states_.read_now(snapshot.entity, hash);
   if (!stored) ledger.count_new();
+  if (stored) stored->as_of = snapshot.as_of;
   return stored && (stored->revision > snapshot.revision || stored->view() == snapshot);
 }
 
-void Recovery::replay_snapshot(const journal::StoredState& state) {
+void Recovery::replay_snapshot(journal::StoredState state) {
+  state.as_of = context_.journal->checkpoint().last_begin();
   check_placement(state.entity);
   if (!is_replayed(state.entity) && !supersedes_unreadable(state)) return;
   StoredStates& ledger = states_.ledger();
@@ -191,8 +193,9 @@ bool Recovery::supersedes_unreadable(const journal::StoredState& state) {
   return true;
 }
 
-// Events that a snapshot covers are skipped. So are events after a gap, whose snapshot is still to come.
-void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
+// Events that a snapshot covers are skipped. So are events after a gap, whose snapshot is still to come, and
+// events that precede the stored state without being part of it, whose entity's erasure is still to come.
+void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record, journal::Sequence sequence) {
   if (record.events.empty()) return;
   const std::uint64_t first = record.revision - record.events.size() + 1;
   const std::uint64_t hash = hash_of(record.entity);
@@ -209,7 +212,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
                                  : stored  ? stored->revision
                                            : 0;
   if (record.revision <= revision) return;
-  if (first > revision + 1) {
+  if (first > revision + 1 || (stored && sequence < stored->as_of)) {
     stateless_[std::string(record.entity)] = record.revision;
     return;
   }

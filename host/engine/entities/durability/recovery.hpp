@@ -74,10 +74,10 @@ class Recovery {
   Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
   Entity* switch_to(Turn& turn, Entity& entity, Side side);
   void replay_entities(Turn& turn, const journal::Record& record);
-  void replay_events(Turn& turn, const journal::TurnRecord& record);
+  void replay_events(Turn& turn, const journal::TurnRecord& record, journal::Sequence sequence);
   void replay_state(const journal::StoredState& state);
   void replay_checkpoint(const journal::Record& record);
-  void replay_snapshot(const journal::StoredState& state);
+  void replay_snapshot(journal::StoredState state);
   void replay_erasure(std::string_view id, const journal::Record& record);
   Attachment& await_reload(std::string_view id);
   bool is_wanted(std::string_view id) const { return !context_.is_open() || reloads_.includes(id); }

@@ -292,6 +292,7 @@ void InactiveStates::clear() {
   ended_light_.reset();
   rows_write_.reset();
   mark_ = {};
+  replayed_ = {};
   is_start_unchecked_ = is_resumed_ = false;
   to_fetch_.clear();
   awaited_ = 0;

@@ -59,7 +59,12 @@ class InactiveStates {
   bool is_store_as_left() const { return is_store_as_left_; }
   // Called for each log record of a recovery. The first one decides what the store is good for.
   void note_replayed(const journal::RecordHeader& header) {
+    replayed_ = header.sequence;
     if (std::exchange(is_start_unchecked_, false)) check_start(header);
+  }
+  // The entities' objects cover all log records before this one.
+  journal::Sequence position() const {
+    return context_.is_open() ? journal::Sequence{context_.journal->appended()} : replayed_;
   }
   // Whether the store was found to have changes that the replay has not reached yet.
   bool is_store_ahead() const {
@@ -168,6 +173,7 @@ class InactiveStates {
   bool is_store_outdated_ = false;  // the next write empties the store first
   bool are_rows_outdated_ = false;  // likewise for its rows
   std::uint64_t emptying_write_ = 0;
+  journal::Sequence replayed_;
   journal::ResumePoint start_;  // from which the log has been requested; may be unset
   std::optional<EndedLight> ended_light_;
   std::optional<RowsWrite> rows_write_;

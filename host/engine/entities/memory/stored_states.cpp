@@ -74,6 +74,7 @@ StoredStates::Entry& StoredStates::assign(const journal::StoredState& state, std
   }
   entry->revision = state.revision;
   entry->version = state.version;
+  entry->as_of = state.as_of;
   entry->size = state.bytes.size();
   std::ranges::copy(state.bytes, reinterpret_cast<char*>(entry + 1) + entry->id_size);
   if (!has_store()) return *entry;

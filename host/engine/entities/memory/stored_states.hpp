@@ -171,13 +171,16 @@ class StoredStates {
     std::uint64_t position;  // in the write order
     std::uint64_t needs;
     std::uint64_t revision;
+    journal::Sequence as_of;
     std::size_t size;
     std::uint32_t version;
     std::uint16_t id_size;
     bool is_recovered;
 
     std::string_view id() const { return {reinterpret_cast<const char*>(this + 1), id_size}; }
-    journal::StoredState view() const { return {id(), revision, version, {id().data() + id_size, size}}; }
+    journal::StoredState view() const {
+      return {id(), revision, version, {id().data() + id_size, size}, as_of};
+    }
   };
   struct FreeEntry {
     void operator()(Entry* entry) const { ::operator delete(entry); }

@@ -46,7 +46,7 @@ class LargeShardTest : public ReadAheadTest {
     EXPECT_EQ(ask(host, "a"), before + std::string(row_count, 'y') + "n");
   }
 
-  const Tally& tally_ = generations_.emplace_back(
+  Tally& tally_ = generations_.emplace_back(
       Tally::Options{.name = "rows", .has_handlers = false, .fails_after = "!", .has_rows = true});
 };
 
@@ -104,6 +104,24 @@ TEST_P(LargeShardTest, AStandbyDoesNotStartAtTheMarkOfAnotherJournal) {
     recover(standby);
     expect_all_rows(standby);
   }
+}
+
+TEST_P(LargeShardTest, EventsOfAnErasedEntityAreNotAppliedToItsStoredSuccessor) {
+  Host& first = start_filled();
+  await_resume_point(first, *first.states);
+  tally_.on_apply = [](const std::string& text) { EXPECT_EQ(text.find("no"), text.npos); };
+  for (int revision = 1; revision <= 3; ++revision) ask(first, "reused", "+o");
+  erase(first, "reused");
+  ask(first, "reused", "+n");
+  ask(first, "reused", "passivate");
+  run_until([&] { return first.states->state(log_shard(), "reused").has_value(); });
+  ask(first, "reused", "+!");
+  EXPECT_EQ(ask(first, "reused"), "n");
+  stop(first);
+  Host& second = start(tally_, first.states);
+  recover(second);
+  EXPECT_TRUE(shard_of(second).states().is_resumed());
+  EXPECT_EQ(ask(second, "reused"), "n");
 }
 
 TEST_P(LargeShardTest, AFailedReadThatTheHandlerCatchesIsNeitherAMissingRowNorAFailure) {

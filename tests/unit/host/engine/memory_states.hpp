@@ -56,8 +56,7 @@ class MemoryStates final : public journal::StateStore {
       if (value) into.rows.emplace(key, *value);
     }
     for (const journal::StoredState& state : batch.states) {
-      into.states[std::string(state.entity)] = {std::string(state.entity), state.revision, state.version,
-                                                std::string(state.bytes)};
+      into.states[std::string(state.entity)] = journal::copy_of(state);
       if (state.revision == 0) into.states.erase(std::string(state.entity));
       ++written;
     }

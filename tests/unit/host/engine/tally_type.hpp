@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <semaphore>
 #include <string>
@@ -59,6 +60,7 @@ class Tally {
   std::atomic<int> stops{0};
   std::atomic<int> blocked{0};
   std::counting_semaphore<> unblock{0};
+  std::function<void(const std::string& text)> on_apply;
 
  private:
   struct Object {
@@ -138,6 +140,7 @@ class Tally {
                       shoal_bytes event) -> shoal_status {
       if (to_view(event).starts_with(of(state).options_.refused_event)) return SHOAL_STATUS_FAILED;
       of(state).object(slot).text += to_view(event);
+      if (of(state).on_apply) of(state).on_apply(of(state).object(slot).text);
       return SHOAL_STATUS_OK;
     };
     table_.save = [](void* state, const void* slot, const shoal_writer* to) {

@@ -31,7 +31,7 @@ TEST(StoreCodecTest, AStateIsReadAsItWasWritten) {
   const std::string entity("a\0b\xff", 4);
   const std::string key = state_key(coded_shard, entity);
   EXPECT_EQ(entity_of(key), entity);
-  const StoredState state{entity, UINT64_MAX, UINT32_MAX, std::string_view("\0state", 6)};
+  const StoredState state{entity, UINT64_MAX, UINT32_MAX, std::string_view("\0state", 6), Sequence(300)};
   const std::string value = state_value(key, state);
   EXPECT_EQ(state_of(key, value), state);
   expect_damaged(value, [&](std::string_view bytes) { return state_of(key, bytes).has_value(); });
