@@ -46,7 +46,9 @@ void WriteBack::begin_light_checkpoints() {
   bool has_large_shard = false;
   for_each_shard([&](Shard& shard) {
     if (!shard.is_open()) return;
-    lane_interval += 2 * std::max<std::uint64_t>(shard.memory_bytes(), ctx_.options.checkpoint_bytes / 4);
+    // The checkpoints' own records count as growth, and must not make the next ones due.
+    lane_interval += 2 * std::max<std::uint64_t>({shard.memory_bytes(), ctx_.options.checkpoint_bytes / 4,
+                                                  shard.light_checkpoint().last_bytes()});
     has_large_shard = has_large_shard || (shard.journal()->checkpoint().is_large() &&
                                           shard.light_checkpoint().is_mostly_stored());
   });

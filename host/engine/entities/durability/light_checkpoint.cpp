@@ -59,7 +59,8 @@ void LightCheckpoint::tick(const Tick& tick) {
   if (is_under_way() || !needs_.states.is_store_open() || needs_.states.awaits_light_checkpoint()) return;
   if (!is_due(tick) || !is_possible() || !journal.log().may_write_light()) return;
   retained_bytes_ = tick.shared_log.value_or(SharedLog{}).retained_bytes;
-  begin({journal.begin_light_checkpoint()});
+  const std::size_t log_bytes = journal.log().total_bytes();
+  begin({.point = journal.begin_light_checkpoint(), .log_bytes = log_bytes});
 }
 
 void LightCheckpoint::replay(const journal::Record& record, const std::string& bookmark) {
@@ -96,6 +97,7 @@ bool LightCheckpoint::step() {
     const std::uint64_t last_record = journal.appended();
     if (!journal.try_end_light_checkpoint()) return journal.appended() != last_record;
     pass_->end = journal::Sequence{journal.appended()};
+    last_bytes_ = journal.log().total_bytes() - pass_->log_bytes;
   }
   if (!pass_->reloads) return write_entities();
   if (needs_.reloads.finished() < *pass_->reloads || journal.rows().write_back().is_flushing() ||

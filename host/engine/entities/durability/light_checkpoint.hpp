@@ -44,6 +44,8 @@ class LightCheckpoint {
   };
 
   bool is_mostly_stored() const;
+  // How much the log has grown while the last one was appended.
+  std::size_t last_bytes() const { return last_bytes_; }
   // Begins one if it is due. Requires: the shard is open.
   void tick(const Tick& tick);
   // Called for each log record of a read-ahead. `bookmark` is at or before it.
@@ -60,7 +62,8 @@ class LightCheckpoint {
     std::uint32_t block = 0;                 // the EntityTable block number of the next entity to write
     std::optional<std::uint64_t> reloads{};  // as in EntityCheckpoint
     std::uint64_t puts = 0;                  // StoredStates::puts after the last step
-    std::size_t log_bytes = 0;               // the size of the log with which the steps have kept pace
+    std::size_t log_bytes =
+        0;  // the size of the log at the start; later, that with which the steps keep pace
   };
 
   bool is_possible() const;
@@ -71,6 +74,7 @@ class LightCheckpoint {
   Needs needs_;
   std::optional<Pass> pass_;
   std::uint32_t ticks_ = 0;
+  std::size_t last_bytes_ = 0;
   std::size_t earlier_log_bytes_ = 0;  // at the last test for idleness
   std::uint64_t retained_bytes_ = 0;   // of the shared log, when the last light checkpoint began
   // The following members belong to a read-ahead.
