@@ -35,15 +35,12 @@ Result<void> Compaction::lock_all() {
   SHOAL_TRY(all, list_volumes(storage_));
   for (const auto& [volume, indexes] : all) {
     volumes_.push_back({volume, false, {}, {}, 0});
-    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
-    if (!lock && lock.error().code == ErrorCode::not_found) continue;
-    if (!lock) return std::move(lock).error();
-    SHOAL_TRY(locked, lock.value()->lock());
-    if (!locked) {
+    SHOAL_TRY(lock, try_lock(storage_, volume));
+    if (lock.has_writer) {
       return error(ErrorCode::unavailable, "{}: a host is using the journal: stop it first",
                    lock_path(volume));
     }
-    locks_.push_back(std::move(lock).value());
+    locks_.push_back(std::move(lock.file));
   }
   return success();
 }

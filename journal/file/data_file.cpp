@@ -42,6 +42,14 @@ std::string lock_path(Volume volume) {
   return std::string(data_directory) + "/" + hex(volume.value, volume_digits) + ".lock";
 }
 
+Result<VolumeLock> try_lock(Storage& storage, Volume volume) {
+  auto file = storage.open(lock_path(volume), Access::read_and_write);
+  if (!file && file.error().code == ErrorCode::not_found) return VolumeLock{};
+  if (!file) return std::move(file).error();
+  SHOAL_TRY(is_locked, file.value()->lock());
+  return VolumeLock{!is_locked, is_locked ? std::move(file).value() : nullptr};
+}
+
 std::string segment_path(Volume volume, std::uint64_t index) {
   return std::string(data_directory) + "/" + hex(volume.value, volume_digits) + "." + hex(index, 6);
 }

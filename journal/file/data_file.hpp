@@ -27,6 +27,12 @@ inline constexpr const char* data_directory = "data";
 // Returns the path of the volume's lock. The process that writes the volume holds this lock for as long as it
 // has the volume open, which prevents others from deleting the volume.
 std::string lock_path(Volume volume);
+struct VolumeLock {
+  bool has_writer = false;
+  std::unique_ptr<File> file{};  // holds the lock; null if there is a writer, or no lock file
+};
+// Takes that lock unless a writer has it.
+Result<VolumeLock> try_lock(Storage& storage, Volume volume);
 std::string segment_path(Volume volume, std::uint64_t index);
 // The path of an obsolete segment that waits to be reused.
 std::string spare_path(Volume volume, std::uint64_t index);

@@ -420,13 +420,8 @@ Result<void> FileLog::delete_own_segments() {
 Result<void> FileLog::collect(const std::set<Volume>& volumes) {
   std::map<Volume, std::unique_ptr<File>> left;  // no writer; null if the lock file is gone
   for (const Volume volume : volumes) {
-    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
-    if (!lock && lock.error().code != ErrorCode::not_found) return std::move(lock).error();
-    if (lock) {
-      SHOAL_TRY(locked, lock.value()->lock());
-      if (!locked) continue;
-    }
-    left.emplace(volume, lock ? std::move(lock).value() : nullptr);
+    SHOAL_TRY(lock, try_lock(storage_, volume));
+    if (!lock.has_writer) left.emplace(volume, std::move(lock.file));
   }
   bool are_all_named = true;
   for (const auto& [volume, lock] : left) {

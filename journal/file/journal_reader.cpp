@@ -92,12 +92,8 @@ Result<std::vector<VolumeFound>> JournalReader::volumes() {
     SHOAL_TRY(segment_bytes, bytes_of_a_segment(volume, indexes));
     SHOAL_TRY(spares, list_spares(storage_, volume));
     each.bytes = (indexes.size() + spares.size()) * segment_bytes;
-    auto lock = storage_.open(lock_path(volume), Access::read_and_write);
-    if (!lock && lock.error().code != ErrorCode::not_found) return std::move(lock).error();
-    if (lock) {
-      SHOAL_TRY(locked, lock.value()->lock());
-      each.is_written = !locked;
-    }
+    SHOAL_TRY(lock, try_lock(storage_, volume));
+    each.is_written = lock.has_writer;
     found.push_back(each);
   }
   return found;
