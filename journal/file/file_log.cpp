@@ -161,7 +161,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
               claim.start,
               predecessor.checkpoint_begin,
               {}};
-  owned.inherited_bytes = inherited_bytes(storage_, owned.chain);
+  owned.inherited_bytes = inherited_bytes(storage_, owned.chain, options_.data.segment_bytes);
   SHOAL_TRY(fence, claims_.check_fence(*owned.file, owned.next_path));
   if (!is_committed(fence)) return overtaken(storage_, request, {Epoch(epoch.value + 1), std::nullopt});
   owned.chain.push_back({claim, again_end, next});

@@ -152,6 +152,19 @@ TEST_P(LargeShardTest, AClaimDoesNotRewriteIt) {
   expect_all_rows(cold);
 }
 
+TEST_P(LargeShardTest, EachIdleRestartCountsAsASegmentOfTheFileLog) {
+  checkpoint_bytes_ = 64 * 1024;
+  Host* host = &start_filled();
+  checkpoint(*host);
+  for (int restarts = 0; restarts < 3; ++restarts) {
+    stop(*host);
+    host = &start(tally_);
+    recover(*host);
+  }
+  const journal::LaneLog& log = *host->group->lane(*host->type, the_shard).core().ctx.log;
+  EXPECT_EQ(log.retained_bytes(log_shard()) >= 2 * 64 * 1024, !GetParam().is_kafka);
+}
+
 TEST_P(LargeShardTest, AMoveRewritesItOnlyToReleaseTheFilesOfTheFormerOwner) {
   checkpoint_bytes_ = 64 * 1024;
   Host& owner = start_filled();
