@@ -121,13 +121,14 @@ void ShardJournal::replay(const journal::CheckpointPart& part) {
   tables_.asks.replay(part.asks);
 }
 
-// A standby passes many checkpoints, and need not write their rows to the store again.
+// A standby passes many checkpoints, and need not write their rows to the store again. It must not touch an
+// unchanged reminder: that deletes its stored index entry, which only the replay of a change restores.
 bool ShardJournal::has_stored(const journal::Reminder& item) {
   if (item.due_ms == journal::row_put) {
     const Row* row = tables_.rows.has_holes() ? tables_.rows.find(item.entity, item.name) : nullptr;
     return row != nullptr && row->value() == item.payload;
   }
-  if (item.is_row() || !tables_.reminders.write_back().has_holes()) return false;
+  if (item.is_row()) return false;
   const auto reminder = tables_.reminders.find(item.entity, item.name);
   return reminder && reminder->due_ms == item.due_ms && reminder->content == item.payload;
 }

@@ -119,14 +119,6 @@ void Reminders::for_each_of(std::string_view entity,
 void Reminders::apply(std::string_view entity, const ReminderChange& change) {
   if (change.due_ms == journal::reminder_cancelled) return rows_.erase(entity, change.name);
   Row* old = rows_.find(entity, change.name);
-  // A write deletes the stored index entry of a changed row before it has the row. After a restart, only a
-  // replayed change with another value is sure to restore that entry.
-  if (old != nullptr && time_at(*old, due_at) == change.due_ms &&
-      reminder_in(*old).content == change.content) {
-    old->value_data()[failures_at] = 0;
-    unschedule(*old);
-    return schedule(*old);
-  }
   value_.assign(content_at, '\0').append(change.content);
   std::memcpy(value_.data(), &change.due_ms, sizeof change.due_ms);
   // A value of the same size is overwritten in place. Any other row is unscheduled when it is freed.

@@ -355,6 +355,19 @@ TEST_F(StoredRemindersTest, EachFiresOnceAndInOrderAndAlarmsHoldTheWatermark) {
   EXPECT_FALSE(next_due() || table_->earliest_alarm());
 }
 
+TEST_F(StoredRemindersTest, OneThatIsChangedBackWithinALogRecordKeepsItsIndexEntry) {
+  set("a", "tea", 100);
+  begin_flush();
+  while (flushed_) step(0);
+  table_->apply("a", {"tea", 50, "50"});
+  set("a", "tea", 100);
+  for (int phase = 0; phase < 3; ++phase) step(0);
+  restart();
+  evict_all();
+  now_ms_ = 100;
+  EXPECT_TRUE(next_due());
+}
+
 TEST_F(StoredRemindersTest, NothingIsReadUntilAnEvictedOneIsDue) {
   set("a", "tea", 100);
   set("a", "", 200);
