@@ -91,7 +91,7 @@ std::string RocksDisk::why() const {
   return why_;
 }
 
-void RocksDisk::stop(const IOStatus& refused) {
+void RocksDisk::stop(const rocksdb::Status& refused) {
   const std::lock_guard lock(mutex_);
   if (why_.empty()) why_ = refused.ToString();
   has_stopped_.store(true, std::memory_order_release);

@@ -27,6 +27,8 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
   // Returns the error of the first failed write, or an empty string if no write has failed.
   std::string why() const;
+  // Behaves as if a write had failed with this error.
+  void stop(const rocksdb::Status& refused);
 
   // Performs the write unless an earlier write has failed. Returns OK even if the write fails.
   template <class Write>
@@ -59,7 +61,6 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
                              rocksdb::FileLock** lock, rocksdb::IODebugContext* context) override;
 
  private:
-  void stop(const rocksdb::IOStatus& refused);
   template <class Open>
   rocksdb::IOStatus open(Open&& open, std::unique_ptr<rocksdb::FSWritableFile>* file);
 

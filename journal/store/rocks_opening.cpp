@@ -100,8 +100,9 @@ Opening open_to_read(const StoreOptions& options) {
   return opening;
 }
 
-Result<Begun> open_database(const StoreOptions& options) {
-  Found found = inspect(std::filesystem::path(options.directory));
+Result<Begun> open_database(const StoreOptions& options, bool is_damaged) {
+  Found found =
+      is_damaged ? Found{StoreBeginning::damaged, {}} : inspect(std::filesystem::path(options.directory));
   if (found.beginning == StoreBeginning::as_left) {
     Opening opening = open_to_write(options);
     if (opening.disk->has_stopped()) return read_only(options, std::move(opening), {});

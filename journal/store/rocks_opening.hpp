@@ -37,7 +37,7 @@ struct Begun {
 };
 
 // Opens the existing database, or recreates it. Fails like open_rocks_state_store.
-Result<Begun> open_database(const StoreOptions& options);
+Result<Begun> open_database(const StoreOptions& options, bool is_damaged = false);
 // Opens the database read-only, in the state that it had when a write failed.
 Opening open_to_read(const StoreOptions& options);
 // Whether the disk has room to open the database, which may write a second copy of its write-ahead logs.

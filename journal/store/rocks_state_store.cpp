@@ -5,6 +5,7 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -80,9 +81,7 @@ class RocksStateStore final : public StateStore {
     if (status.ok()) status = batch.Put(mark_key(shard), value);
     if (status.ok()) status = add(shard, changes.rows, batch);
     if (status.ok()) status = add(shard, changes.states, batch);
-    // No `memtable_insert_hint_per_batch`: RocksDB shares that hint between its skip lists of keys and of
-    // range deletions, so a batch that has both corrupts the memtable.
-    if (status.ok()) status = opening_.database->Write({}, &batch);
+    if (status.ok()) status = commit(batch);
     const std::lock_guard known_lock(known_mutex_);
     if (opening_.disk->has_stopped()) {
       known_[shard].unconfirmed_mark = std::move(value);
@@ -142,7 +141,7 @@ class RocksStateStore final : public StateStore {
     if (opening_.takes_writes()) {
       rocksdb::WriteBatch batch;
       rocksdb::Status status = forget(shard, batch);
-      if (status.ok()) status = opening_.database->Write({}, &batch);
+      if (status.ok()) status = commit(batch);
       if (!opening_.disk->has_stopped()) {
         if (!status.ok()) return failed_to("drop", shard, status);
         know(shard, Condition::as_stored);
@@ -303,6 +302,16 @@ class RocksStateStore final : public StateStore {
     return found;
   }
 
+  // Once a compaction has failed to read a file, the database refuses all writes until it is reopened.
+  rocksdb::Status commit(rocksdb::WriteBatch& batch) {
+    // No `memtable_insert_hint_per_batch`: RocksDB shares that hint between its skip lists of keys and of
+    // range deletions, so a batch that has both corrupts the memtable.
+    rocksdb::Status status = opening_.database->Write({}, &batch);
+    if (status.IsCorruption() && !opening_.disk->has_stopped()) is_damaged_ = true;
+    if (!status.ok()) opening_.disk->stop(status);
+    return status;
+  }
+
   static rocksdb::Status add(LogShard shard, std::span<const RowWrite> rows, rocksdb::WriteBatch& batch) {
     std::string key = rows_begin(shard);
     const std::size_t prefix_bytes = key.size();
@@ -359,7 +368,7 @@ class RocksStateStore final : public StateStore {
     for (Walk* walk : walks_) walk->release();
     opening_.database.reset();
     if (may_write) {
-      auto begun = open_database(options_);
+      auto begun = open_database(options_, is_damaged_.exchange(false));
       refused_ = begun ? std::move(begun.value().refused) : begun.error().message;
       if (begun) opening_ = std::move(begun.value().opening);
       if (begun) return find_losses();
@@ -412,8 +421,9 @@ class RocksStateStore final : public StateStore {
   std::mutex capacity_mutex_;        // guards the file that probes for free space
   mutable std::shared_mutex mutex_;  // held exclusively to reopen the database
   Opening opening_;
-  std::string refused_;             // why the store is read-only
-  mutable std::mutex known_mutex_;  // guards the members below
+  std::atomic<bool> is_damaged_{false};  // each compaction of some file would fail again
+  std::string refused_;                  // why the store is read-only
+  mutable std::mutex known_mutex_;       // guards the members below
   std::map<LogShard, Known> known_;
   std::vector<Walk*> walks_;
 };

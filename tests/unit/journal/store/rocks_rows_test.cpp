@@ -21,6 +21,17 @@ class RocksRowsTest : public RocksStateStoreTest {
     return store_->read_row(shard, key_).value();
   }
 
+  // Writes 1 MB under keys that are spread evenly over the shard.
+  Result<void> write_noise() {
+    std::vector<RowWrite> rows(1'000);
+    for (RowWrite& next : rows) {
+      next = {key_ + std::to_string(random_()), std::string(1'000, ' ')};
+      std::ranges::generate(*next.value, [this] { return static_cast<char>(random_()); });
+    }
+    return store_->write(stored_shard, {.rows = rows}, mark_at(5));
+  }
+
+  std::mt19937 random_{1};
   const std::string key_ = std::string(row_prefix_bytes, 'k');
   const LogShard next_shard_{stored_shard.type, ShardId(4)};
 };
@@ -56,6 +67,23 @@ TEST_F(RocksRowsTest, ReadsAndScansAreAsInAMap) {
     ASSERT_EQ(store_->read_row(stored_shard, scan.from).value(),
               model.contains(scan.from) ? std::optional(model[scan.from]) : std::nullopt);
   }
+}
+
+TEST_F(RocksRowsTest, ACompactionThatFindsDamageCostsOnlyTheCache) {
+  write_rows({{key_, "old"}}, next_shard_);
+  ASSERT_TRUE(write_noise());
+  const auto table = settle();
+  flip(table, std::filesystem::file_size(table) / 2);
+  open();
+  ASSERT_TRUE(store_->mark(next_shard_));
+  Result<void> written = success();
+  for (int writes = 0; written || written.error().code != ErrorCode::refused; ++writes) {
+    ASSERT_LT(writes, 500);
+    written = write_noise();
+  }
+  EXPECT_FALSE(store_->read_row(next_shard_, key_)) << "an error, not a missing row";
+  ASSERT_TRUE(store_->drop(stored_shard));
+  for (int writes = 0; writes < 20; ++writes) ASSERT_TRUE(write_noise());
 }
 
 TEST_F(RocksRowsTest, LanesMayDropAndWriteRowsAtTheSameTime) {
