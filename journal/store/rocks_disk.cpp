@@ -1,6 +1,13 @@
 #include "journal/store/rocks_disk.hpp"
 
+#include <rocksdb/version.h>
+#define XXH_INLINE_ALL 1
+#include <xxhash.h>
+
+#include <cstdint>
 #include <utility>
+
+#include "journal/fields.hpp"
 
 namespace shoal::journal {
 
@@ -11,6 +18,35 @@ using rocksdb::IODebugContext;
 using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using rocksdb::Slice;
+
+// See https://github.com/facebook/rocksdb/pull/11782.
+constexpr bool hides_first_block_errors = ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR < 806;
+thread_local rocksdb::Status first_block_error;
+
+// A block ends with its compression type and a checksum, as in RocksDB's table/format.cc for kXXH3.
+bool is_intact(const Slice& block) {
+  constexpr std::size_t trailer_bytes = 5;
+  constexpr std::uint32_t type_factor = 0x6b9083d9;
+  if (block.size() < trailer_bytes) return false;
+  const std::size_t size = block.size() - trailer_bytes;
+  const auto hash = static_cast<std::uint32_t>(XXH3_64bits(block.data(), size));
+  return (hash ^ static_cast<std::uint8_t>(block[size]) * type_factor) ==
+         load<std::uint32_t>(block.data() + size + 1);
+}
+
+class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
+ public:
+  using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
+
+  IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& options, Slice* result,
+                char* scratch, IODebugContext* context) const override {
+    IOStatus status = target()->Read(offset, bytes, options, result, scratch, context);
+    if (offset == 0 && !status.ok()) first_block_error = status;
+    if (offset == 0 && status.ok() && !is_intact(*result))
+      first_block_error = rocksdb::Status::Corruption("block checksum mismatch");
+    return status;
+  }
+};
 
 // A placeholder for a file that could not be created.
 class NoFile final : public rocksdb::FSWritableFile {
@@ -95,6 +131,16 @@ void RocksDisk::stop(const rocksdb::Status& refused) {
   const std::lock_guard lock(mutex_);
   if (why_.empty()) why_ = refused.ToString();
   has_stopped_.store(true, std::memory_order_release);
+}
+
+rocksdb::Status RocksDisk::take_first_block_error() { return std::exchange(first_block_error, {}); }
+
+IOStatus RocksDisk::NewRandomAccessFile(const std::string& name, const rocksdb::FileOptions& options,
+                                        std::unique_ptr<rocksdb::FSRandomAccessFile>* file,
+                                        IODebugContext* context) {
+  IOStatus status = target()->NewRandomAccessFile(name, options, file, context);
+  if (hides_first_block_errors && status.ok()) *file = std::make_unique<WatchedTable>(std::move(*file));
+  return status;
 }
 
 template <class Open>

@@ -30,6 +30,11 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
   // Behaves as if a write had failed with this error.
   void stop(const rocksdb::Status& refused);
 
+  // Returns and clears the last error that this thread had in the first block of a table file. Before
+  // RocksDB 8.6, an iterator that advances into such a block skips the rest of its level, and reports
+  // success.
+  static rocksdb::Status take_first_block_error();
+
   // Performs the write unless an earlier write has failed. Returns OK even if the write fails.
   template <class Write>
   rocksdb::IOStatus write(Write&& write) {
@@ -40,6 +45,9 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
     return rocksdb::IOStatus::OK();
   }
 
+  rocksdb::IOStatus NewRandomAccessFile(const std::string& name, const rocksdb::FileOptions& options,
+                                        std::unique_ptr<rocksdb::FSRandomAccessFile>* file,
+                                        rocksdb::IODebugContext* context) override;
   rocksdb::IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* file,
                                     rocksdb::IODebugContext* context) override;

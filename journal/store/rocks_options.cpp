@@ -60,6 +60,7 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits, false, index_cache_share);
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = cache;
+  table.checksum = rocksdb::kXXH3;  // RocksDisk verifies it too
   table.cache_index_and_filter_blocks = true;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_a_key));
   // Unpartitioned, the index or filter of a large file outgrows a shard of the cache. It would then be read

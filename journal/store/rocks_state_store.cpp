@@ -33,6 +33,11 @@ Error failed_to(std::string_view what, LogShard shard, const rocksdb::Status& st
   return error(code, "the state store cannot {} {}: {}", what, name_of(shard), status.ToString());
 }
 
+// Requires: `take_first_block_error` was called before the iterator was moved.
+rocksdb::Status status_of(const rocksdb::Iterator& at) {
+  return at.status().ok() ? RocksDisk::take_first_block_error() : at.status();
+}
+
 Error damaged(std::string_view what, LogShard shard) {
   return error(ErrorCode::refused, "the state store's {} of {} is damaged", what, name_of(shard));
 }
@@ -226,10 +231,8 @@ class RocksStateStore final : public StateStore {
         at_->Next();
       }
       is_at_last_ = false;
-      if (!at_->Valid()) {
-        if (!at_->status().ok()) return failed_to("scan", shard_, at_->status());
-        return std::optional<ReadState>();
-      }
+      if (const auto status = status_of(*at_); !status.ok()) return failed_to("scan", shard_, status);
+      if (!at_->Valid()) return std::optional<ReadState>();
       SHOAL_TRY(state, state_from(shard_, view(at_->key()), view(at_->value())));
       return std::optional(std::move(state));
     }
@@ -250,6 +253,7 @@ class RocksStateStore final : public StateStore {
     for (;;) {
       {
         const std::shared_lock lock(mutex_);
+        RocksDisk::take_first_block_error();
         auto found = read(opening_.database.get());
         if (!opening_.disk->has_stopped()) return found;
       }
@@ -298,7 +302,7 @@ class RocksStateStore final : public StateStore {
       found.is_end = found.rows.size() < scan.count_max && bytes < scan.bytes_max;
       if (!found.is_end) break;
     }
-    if (!at->status().ok()) return failed_to("scan the rows of", shard, at->status());
+    if (const auto status = status_of(*at); !status.ok()) return failed_to("scan the rows of", shard, status);
     return found;
   }
 

@@ -86,6 +86,30 @@ TEST_F(RocksRowsTest, ACompactionThatFindsDamageCostsOnlyTheCache) {
   for (int writes = 0; writes < 20; ++writes) ASSERT_TRUE(write_noise());
 }
 
+TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
+  ASSERT_TRUE(write_noise());
+  store_.reset();
+  rocksdb::Options small_files;
+  small_files.target_file_size_base = 200'000;
+  rocksdb::DB* database = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open(small_files, directory_.string(), &database).ok());
+  const rocksdb::CompactRangeOptions rewrite{.bottommost_level_compaction =
+                                                 rocksdb::BottommostLevelCompaction::kForce};
+  EXPECT_TRUE(database->CompactRange(rewrite, nullptr, nullptr).ok());
+  delete database;
+  auto tables = files(".sst");
+  std::ranges::sort(tables);
+  ASSERT_GT(tables.size(), 3U);
+  const RowScan all{std::string(row_prefix_bytes, 'a'), std::string(row_prefix_bytes, 'z')};
+  open();
+  EXPECT_EQ(store_->scan_rows(stored_shard, all).value().rows.size(), 1'000U);
+  flip(tables[2], 100);
+  ASSERT_EQ(open(), StoreBeginning::as_left);
+  const auto scanned = store_->scan_rows(stored_shard, all);
+  ASSERT_FALSE(scanned) << scanned.value().rows.size();
+  EXPECT_EQ(scanned.error().code, ErrorCode::refused);
+}
+
 TEST_F(RocksRowsTest, LanesMayDropAndWriteRowsAtTheSameTime) {
   const auto lane = [this](LogShard shard) {
     for (int round = 0; round < 300; ++round) {
