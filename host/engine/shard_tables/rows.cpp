@@ -28,6 +28,11 @@ Row* used(Row* row) {
   return row;
 }
 
+// If memory has nothing of an entity, one read from its start usually gets all that the turn will ask for.
+bool is_cold(RowTree& tree, std::string_view entity) {
+  return tree.seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER) == nullptr;
+}
+
 }  // namespace
 
 // --- Reading
@@ -42,6 +47,10 @@ Row* Rows::find(std::string_view entity, std::string_view key) {
   Row* floor = tree_.floor(entity, key);
   if (floor != nullptr && floor->key() == key) return used(floor)->flags.is_bound ? nullptr : floor;
   if (!has_holes() || is_known(floor) || key.size() > SHOAL_ROW_KEY_BYTES_MAX) return nullptr;
+  if (options_.table == RowTable::rows && is_cold(tree_, entity)) {
+    read_after(entity, {}, first_read_rows);
+    return find(entity, key);
+  }
   bound_at(entity, key);
   if (write_back_.is_erasing(entity)) return nullptr;
   std::string stored = stored_key(options_.table, entity, key);
@@ -54,6 +63,7 @@ const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek 
   if (!has_holes()) [[likely]]
     return used(tree_.seek(entity, key, seek));
   key = key.substr(0, SHOAL_ROW_KEY_BYTES_MAX + 1);  // which sorts alike, and fits into a bound
+  if (is_cold(tree_, entity)) read_after(entity, {}, first_read_rows);
   return seek == SHOAL_SEEK_BEFORE ? previous(entity, key) : next(entity, key, seek);
 }
 
@@ -79,11 +89,7 @@ const Row* Rows::previous(std::string_view entity, std::string_view key) {
   while (!key.empty() && !has_failed()) {
     Row* found = tree_.seek(entity, key, SHOAL_SEEK_BEFORE);
     if (!is_known(found)) {
-      // One forward read usually gets all rows of an entity, and is the faster kind.
-      const bool is_cold = found == nullptr && tree_.seek(entity, key, SHOAL_SEEK_AT_OR_AFTER) == nullptr;
-      if (is_cold) read_after(entity, {}, first_read_rows);
-      if (!is_cold)
-        read_before(entity, key, tree_.find(entity, key) != nullptr ? next_read_rows : first_read_rows);
+      read_before(entity, key, tree_.find(entity, key) != nullptr ? next_read_rows : first_read_rows);
       continue;
     }
     if (passed != nullptr) tree_.erase(*passed);
