@@ -93,7 +93,9 @@ TEST_P(LargeShardTest, AStandbyDoesNotStartAtTheMarkOfAnotherJournal) {
   Host* owner = &start_filled();
   for (const bool is_beyond_end : {false, true}) {
     MemoryStates& states = stores_.emplace_back();
-    journal::StoreMark mark{journal::Epoch{1}, journal::OwnerId{999}};
+    journal::StoreMark mark{};
+    mark.epoch = journal::Epoch{1};
+    mark.owner = journal::OwnerId{999};
     mark.resume.begin = journal::Sequence{is_beyond_end ? 1'000'000 : journal_of(*owner).appended() - 5};
     mark.resume.settings = journal_of(*owner).light_settings();
     ASSERT_TRUE(states.write(log_shard(), {}, mark));
@@ -137,6 +139,24 @@ TEST_P(LargeShardTest, AFailedReadThatTheHandlerCatchesIsNeitherAMissingRowNorAF
   const auto& letters = host.group->lane(*host.type, the_shard).counters().message_dead_letters_by_reason;
   EXPECT_EQ(letters[static_cast<std::size_t>(DeadLetterReason::turn_failed)], 0U);
   expect_all_rows(host);
+}
+
+TEST_P(LargeShardTest, LightCheckpointsThatExceedItsMemoryDoNotTriggerEachOther) {
+  checkpoint_bytes_ = 16 * 1024;
+  Host& host = start_filled();
+  for (int id = 0; id < 200; ++id) ask(host, "large" + std::to_string(id), "passivate");
+  for (int id = 0; id < 100; ++id) {
+    Message letter{.type = host.type->number, .id = "a", .message = modules::message_number("do")};
+    letter.body = "+!" + std::string(10'000, 'x');
+    ASSERT_TRUE(host.group->put(*host.type->placement, letter));
+    pass(10);
+  }
+  await_resume_point(host, *host.states);
+  pass(10'000);
+  ASSERT_GT(shard_of(host).light_checkpoint().last_bytes(), 4 * shard_of(host).memory_bytes());
+  const journal::Sequence last = shard_of(host).states().resume_point().begin;
+  pass(5'000);
+  EXPECT_EQ(shard_of(host).states().resume_point().begin, last);
 }
 
 TEST_P(LargeShardTest, AClaimDoesNotRewriteIt) {
