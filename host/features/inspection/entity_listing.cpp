@@ -10,6 +10,7 @@
 #include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
 #include "host/engine/entities/edits/etag.hpp"
+#include "host/engine/group/store_failure.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/inspection/entity_queries.hpp"
 #include "host/features/inspection/lane/entity_scan.hpp"
@@ -87,10 +88,9 @@ struct ListingPage {
   void finish_pass() const {
     if (!scan->needs_store()) return done(write_listing_page(*scan, cursor));
     const Result<void> read = scan->read_store(*host.store);
-    if (read) return run_pass();
-    done(error(ErrorCode::unavailable,
-               "{}: if this persists, stop the shard's host and delete its state store, which is a cache",
-               read.error().message));
+    const auto type = open_type.lock();
+    if (read || !type) return run_pass();
+    done(engine::report_store_failure(host.lanes, {type->number, ShardId{cursor.shard}}, read.error()));
   }
 
   const HostParts& host;

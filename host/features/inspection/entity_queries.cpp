@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "host/api/body_codec.hpp"
+#include "host/engine/group/store_failure.hpp"
 #include "host/engine/inputs/inspection.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/inspection/lane/entity_details.hpp"
@@ -64,7 +65,7 @@ Result<void> add_stored_ids(journal::StateStore& store, const ShardListing& list
 }
 
 Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>& listings,
-                                                journal::StateStore* store, std::size_t limit) {
+                                                const HostParts& host, std::size_t limit) {
   std::set<std::string> ids;
   for (const ShardListing& listing : listings) {
     for (const std::string& id : listing.ids) {
@@ -72,7 +73,9 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
     }
   }
   for (const ShardListing& listing : listings) {
-    if (listing.stored && ids.size() < limit) SHOAL_TRYV(add_stored_ids(*store, listing, limit, ids));
+    if (!listing.stored || ids.size() >= limit) continue;
+    const Result<void> added = add_stored_ids(*host.store, listing, limit, ids);
+    if (!added) return engine::report_store_failure(host.lanes, *listing.stored, added.error());
   }
   return std::vector<std::string>(ids.begin(), ids.end());
 }
@@ -92,11 +95,11 @@ struct StateQuery {
 };
 
 // The state was current at some instant of the query, even if the entity has been activated since. [control]
-void answer_from_store(journal::StateStore& store, journal::LogShard shard, engine::Lane& lane,
+void answer_from_store(const HostParts& host, journal::LogShard shard, engine::Lane& lane,
                        const StateQuery& query) {
   const std::string_view id = query.id;
-  auto states = store.read(shard, std::span(&id, 1));
-  if (!states) return query.done(states.error());
+  auto states = host.store->read(shard, std::span(&id, 1));
+  if (!states) return query.done(engine::report_store_failure(host.lanes, shard, states.error()));
   lane.put([query, state = std::move(states.value().front())](engine::Lane& owner) {
     query.answer(owner, state ? &*state : nullptr);
   });
@@ -132,7 +135,7 @@ void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
                                    limit](engine::Lane& lane) { return list_in_memory(lane, number, limit); },
                                   [&host, limit, done = std::move(done)](std::vector<ShardListing> listings) {
                                     const auto merge = [&host, limit, done, listings = std::move(listings)] {
-                                      done(merge_listings(listings, host.store, limit));
+                                      done(merge_listings(listings, host, limit));
                                     };
                                     if (host.store == nullptr) return merge();
                                     if (!host.control.put(merge)) done(control_queue_full());
@@ -148,7 +151,7 @@ void show_state(const HostParts& host, const management::EntityPath& entity,
     const engine::StoredStates& states = shard->states().ledger();
     if (!states.is_in_store(id, engine::hash_of(id))) return query.answer(lane, states.find(id).get());
     const bool is_queued = host.control.put([&host, &lane, query, log_shard = shard->journal()->log_shard()] {
-      answer_from_store(*host.store, log_shard, lane, query);
+      answer_from_store(host, log_shard, lane, query);
     });
     if (!is_queued) done(control_queue_full());
   });

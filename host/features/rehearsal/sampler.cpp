@@ -7,6 +7,7 @@
 
 #include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/engine/group/store_failure.hpp"
 #include "host/engine/inputs/inspection.hpp"
 #include "host/engine/lane.hpp"
 #include "host/engine/turns/stored_record.hpp"
@@ -115,9 +116,10 @@ Result<void> Sampler::list_shard(ShardId shard) {
   std::vector<std::string> ids;
   for (const auto walk = listed->stored ? host_.store->walk(*listed->stored) : nullptr;
        walk && ids.size() < quota;) {
-    SHOAL_TRY(state, walk->next());
-    if (!state) break;
-    ids.push_back(std::move(state->entity));
+    auto state = walk->next();
+    if (!state) return engine::report_store_failure(*host_.lanes, *listed->stored, state.error());
+    if (!state.value()) break;
+    ids.push_back(std::move(state.value()->entity));
   }
   listed->known_ids.insert(listed->known_ids.begin(), ids.begin(), ids.end());
   for (const std::string& id : listed->known_ids) {
@@ -236,8 +238,9 @@ Result<bool> Sampler::copy_state(const ShardSample& shard, SampledEntity& entity
   }
   if (copy->is_in_store && shard.stored) {
     const std::string_view id = entity.id;
-    SHOAL_TRY(states, host_.store->read(*shard.stored, std::span(&id, 1)));
-    copy->state = std::move(states.front());
+    auto states = host_.store->read(*shard.stored, std::span(&id, 1));
+    if (!states) return engine::report_store_failure(*host_.lanes, *shard.stored, states.error());
+    copy->state = std::move(states.value().front());
   }
   if (copy->state && copy->state->revision > 0) {
     entity.has_state = true;

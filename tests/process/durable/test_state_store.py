@@ -119,6 +119,21 @@ class StateStore(unittest.TestCase):
         self.expect_many(host)
         host.says("creating a new state store")
 
+    def test_a_listing_that_finds_damage_has_the_idle_shard_rebuilt(self):
+        host = self.make_host().start_ready()
+        self.add_to_many(host)
+        self.assertEqual(0, host.stop())
+        host.start_ready()  # which moves the states into table files
+        for name in self.store(host).glob("*.sst"):
+            with name.open("r+b") as table:
+                table.seek(name.stat().st_size // 2)
+                table.write(b"damage")
+        for kind in TYPES:
+            code, out, err = host.shoal("entity", "list", kind, "--states", "--limit", "1000")
+            self.assertEqual((0, 200), (code, len(out.splitlines())), err)
+        self.assertGreater(host.status()["state_store"]["rebuilds_total"], 0)
+        self.expect_many(host)
+
     def test_two_hosts_do_not_share_one(self):
         host = self.make_host().start_ready()
         other = self.make_host(state_store_directory=str(self.store(host)), directory=str(host.folder / "j2"))
