@@ -324,7 +324,7 @@ constexpr IssueCode all_issue_codes[] = {
      .command = "shoal module list"},
     {.code = "state_store_failed",
      .message = "the state store of this host has failed",
-     .next_step = "free disk space, or stop the host and delete journal.state_store_directory"},
+     .next_step = "free disk space, or restart the host with journal.state_store_directory on a larger disk"},
     // Hosts and the cluster.
     {.code = "shutting_down",
      .cause = "it was asked to stop",

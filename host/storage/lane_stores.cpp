@@ -30,14 +30,11 @@ Result<std::unique_ptr<LaneStores>> LaneStores::open(const std::filesystem::path
                                                      std::size_t cache_bytes) {
   SHOAL_TRY(opened, journal::open_rocks_state_store({directory.string(), cache_bytes}));
   if (opened.beginning == journal::StoreBeginning::damaged) spdlog::warn("{}", opened.message);
-  return std::unique_ptr<LaneStores>(new LaneStores(directory, std::move(opened)));
+  return std::unique_ptr<LaneStores>(new LaneStores(std::move(opened)));
 }
 
-LaneStores::LaneStores(std::filesystem::path directory, journal::OpenedStore opened)
-    : directory_(std::move(directory)),
-      store_(std::move(opened.store)),
-      beginning_(opened.beginning),
-      sweeper_(*store_, opened.shards) {}
+LaneStores::LaneStores(journal::OpenedStore opened)
+    : store_(std::move(opened.store)), beginning_(opened.beginning), sweeper_(*store_, opened.shards) {}
 
 void LaneStores::sweep_every(std::chrono::milliseconds interval) {
   sweeping_.run([this, interval] {
@@ -80,9 +77,9 @@ std::string LaneStores::issue(const engine::LaneGroup& lanes) const {
   }
   if (cause.empty()) return "";
   return fmt::format(
-      "the state store in {} cannot be written: {}; {} MiB of states are buffered in memory, logs are not "
-      "truncated, and input waits once the memory for states or rows is full",
-      directory_.string(), cause, backlog_bytes / (1024 * 1024));
+      "{}; {} MiB of states are buffered in memory, logs are not truncated, and input waits once the memory "
+      "for states or rows is full",
+      cause, backlog_bytes / (1024 * 1024));
 }
 
 }  // namespace shoal::control

@@ -36,9 +36,8 @@ class LaneStores {
   std::string issue(const engine::LaneGroup& lanes) const;
 
  private:
-  LaneStores(std::filesystem::path directory, journal::OpenedStore opened);
+  explicit LaneStores(journal::OpenedStore opened);
 
-  std::filesystem::path directory_;
   std::unique_ptr<journal::StateStore> store_;
   journal::StoreBeginning beginning_;
   journal::StoreSweeper sweeper_;
