@@ -1,6 +1,5 @@
 #include "journal/store/rocks_disk.hpp"
 
-#include <rocksdb/version.h>
 #define XXH_INLINE_ALL 1
 #include <xxhash.h>
 

@@ -9,6 +9,7 @@
 // The class is thread-safe.
 
 #include <rocksdb/file_system.h>
+#include <rocksdb/version.h>
 
 #include <atomic>
 #include <memory>

@@ -132,7 +132,7 @@ LIBRARIES = (
     ("xgboost/", ("plugins/model-serving/*",), 1),
     ("curl/", ("plugins/http/*", "plugins/registry/rest_client.cpp"), 2),
     ("sodium", ("host/*", "cluster/transport/keys.cpp"), None),
-    ("xxhash.h", ("host/*", "journal/state_store.cpp"), None),
+    ("xxhash.h", ("host/*", "journal/state_store.cpp", "journal/store/rocks_disk.cpp"), None),
     ("mimalloc", ("host/*",), None),
     ("boost/context", ("tests/sim/journal/fiber.hpp",), None),
     ("sanitizer/", ("tests/sim/journal/fiber.cpp",), None),
