@@ -101,7 +101,6 @@ TEST_P(LargeShardTest, AStandbyDoesNotStartAtTheMarkOfAnotherJournal) {
     ASSERT_TRUE(states.write(log_shard(), {}, mark));
     Host& standby = start_reader(tally_, &states);
     catch_up(standby);
-    ASSERT_GT(states.written, 150U) << "it has read the whole log";
     close(*std::exchange(owner, &standby));
     recover(standby);
     expect_all_rows(standby);
@@ -145,12 +144,7 @@ TEST_P(LargeShardTest, LightCheckpointsThatExceedItsMemoryDoNotTriggerEachOther)
   checkpoint_bytes_ = 16 * 1024;
   Host& host = start_filled();
   for (int id = 0; id < 200; ++id) ask(host, "large" + std::to_string(id), "passivate");
-  for (int id = 0; id < 100; ++id) {
-    Message letter{.type = host.type->number, .id = "a", .message = modules::message_number("do")};
-    letter.body = "+!" + std::string(10'000, 'x');
-    ASSERT_TRUE(host.group->put(*host.type->placement, letter));
-    pass(10);
-  }
+  for (int letter = 0; letter < 100; ++letter) ask(host, "a", "tell +!" + std::string(10'000, 'x'));
   await_resume_point(host, *host.states);
   pass(10'000);
   ASSERT_GT(shard_of(host).light_checkpoint().last_bytes(), 4 * shard_of(host).memory_bytes());

@@ -4,7 +4,8 @@
 //   +X (appends X), ?, timer (appends 't' in an hour), ask (asks "echo1", and appends 'r' with the reply),
 //   stash (until `unstash`, then appends 's'), unstash, passivate, block, fail,
 //   garbage (is undecodable), remind (appends 'm' in a reminder that is due at once),
-//   put KEY (puts a row), get KEY (appends 'y' if there is such a row, and 'n' after any error)
+//   tell COMMAND (to "echo1"), put KEY (puts a row), get KEY (appends 'y' if there is such a row, and 'n'
+//   after any error)
 // Whoever asks gets "NAME:TEXT". The constructor sets a timer that appends 'd' every day. Any thread.
 
 #include <atomic>
@@ -186,6 +187,10 @@ class Tally {
     if (command == "timer") set_timer(turn, "t", hour_ms, 0);
     if (command == "passivate") effects.passivate(turn);
     if (command == "ask") ask_echo(turn);
+    if (command.starts_with("tell ")) {
+      const shoal_message message = to_echo(command.substr(5));
+      SHOAL_ASSERT(effects.tell(turn, &message) == SHOAL_STATUS_OK);
+    }
     if (command == "unstash") {
       append(slot, turn, "u");
       effects.unstash(turn);
@@ -210,14 +215,19 @@ class Tally {
     append(slot, turn, status == SHOAL_STATUS_OK ? "y" : "n");
   }
 
-  // The other entity stashes the ask, so it stays open until a test sends "unstash" there.
-  static void ask_echo(const shoal_turn* turn) {
+  static shoal_message to_echo(std::string_view command) {
     shoal_message message{};
     message.size = sizeof message;
     message.type = to_bytes(std::string_view("tally"));
     message.id = to_bytes(std::string_view("echo1"));
     message.message = to_bytes(std::string_view("do"));
-    message.body = to_bytes(std::string_view("stash"));
+    message.body = to_bytes(command);
+    return message;
+  }
+
+  // The other entity stashes the ask, so it stays open until a test sends "unstash" there.
+  static void ask_echo(const shoal_turn* turn) {
+    shoal_message message = to_echo("stash");
     message.timeout_ms = 10 * hour_ms;
     const shoal_continuation continuation{};
     SHOAL_ASSERT(turn->effects->ask(turn, &message, &continuation) == SHOAL_STATUS_OK);
