@@ -39,6 +39,7 @@ enum class RecordKind : std::uint8_t {
   fragment = 15,         // a piece of a larger record; since cluster version 2
   light_begin = 16,      // the shard's small tables are rewritten from here on; since cluster version 3
   light_end = 17,        // they are complete; since cluster version 3
+  annotation = 18,       // a fact about the shard that no turn has produced; since cluster version 3
 };
 
 struct Event {
@@ -277,10 +278,20 @@ struct LightEnd {
   Sequence begin;  // the sequence number of the matching light_begin
 };
 
+// These values are stored in logs. FORMAT.md says what the name and the value of each kind mean.
+enum class AnnotationKind : std::uint8_t { parked, dropping_rows, reordered, receiver };
+
+// Replaces the shard's annotation of that kind and name. The value 0 removes it.
+struct Annotation {
+  AnnotationKind kind = AnnotationKind::parked;
+  std::string_view name;
+  std::uint64_t value = 0;
+};
+
 // The order of the alternatives is that of RecordKind.
 using RecordBody = std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd,
                                 Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes, Producer,
-                                ChangeTimes, Watermarks, Fragment, LightBegin, LightEnd>;
+                                ChangeTimes, Watermarks, Fragment, LightBegin, LightEnd, Annotation>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

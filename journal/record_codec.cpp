@@ -232,6 +232,12 @@ class BodyWriter {
   void put(const LightBegin& begin) { sink_.put(begin.settings); }
   void put(const LightEnd& end) { sink_.put(end.begin.value); }
 
+  void put(const Annotation& annotation) {
+    sink_.put(static_cast<std::uint64_t>(annotation.kind));
+    put(annotation.name);
+    sink_.put(annotation.value);
+  }
+
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
 
@@ -305,6 +311,17 @@ StoredState read_state(FieldReader& reader) {
 }  // namespace
 
 // --- Sizes, sums and headers ----------------------------------------------------------------------
+
+namespace {
+
+Annotation read_annotation(FieldReader& reader) {
+  const Annotation annotation{AnnotationKind{reader.number_of<std::uint8_t>()}, reader.text(),
+                              reader.number()};
+  if (annotation.kind > AnnotationKind::receiver) reader.fail();
+  return annotation;
+}
+
+}  // namespace
 
 const std::uint32_t record_kind_max = std::variant_size_v<RecordBody>;
 
@@ -575,6 +592,9 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       break;
     case RecordKind::light_end:
       body = LightEnd{Sequence(reader.number())};
+      break;
+    case RecordKind::annotation:
+      body = read_annotation(reader);
       break;
   }
   return is_done(reader);

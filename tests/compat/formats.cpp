@@ -109,7 +109,9 @@ void print_records() {
                                 ChangeTimes{times},
                                 Watermarks{2, 3, 4, 5}};
   if (cluster::active_version() >= 2) kinds.emplace_back(Fragment{40, "piece"});
-  if (cluster::active_version() >= 3) kinds.insert(kinds.end(), {LightBegin{60}, LightEnd{Sequence(70)}});
+  if (cluster::active_version() >= 3)
+    kinds.insert(kinds.end(),
+                 {LightBegin{60}, LightEnd{Sequence(70)}, Annotation{AnnotationKind::parked, "entity", 80}});
   each_kind("record", kinds, read, write_record);
   const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
   effects.sources = newest;

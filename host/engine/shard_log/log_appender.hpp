@@ -100,8 +100,9 @@ class LogAppender {
     state_version_ = from.state_version;
     earlier_state_version_ = from.earlier_state_version;
   }
-  // Hosts of cluster version 2 cannot read light checkpoints.
+  // Hosts of cluster version 2 cannot read light checkpoints or annotations.
   bool may_write_light() const { return limit_.cluster_version() >= 3; }
+  bool may_annotate() const { return limit_.cluster_version() >= 3; }
 
   // Called for each log record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {

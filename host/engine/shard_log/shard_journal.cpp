@@ -188,6 +188,7 @@ void ShardJournal::close(std::int64_t now_ns) {
   SHOAL_ASSERT(is_open());
   if (!may_reply(now_ns)) return ownership_.closed();
   if (tables_.positions.has_unlogged() || !tables_.emits.is_done_noted()) recorder_->append_staged();
+  tables_.annotated.append_changes();
   tables_.asks.set_time(now_ns);
   if (tables_.asks.size() > 0) tables_.deliveries.append_asks();
   ownership_.close();
@@ -458,6 +459,7 @@ void ShardJournal::acknowledge_tells() {
 void ShardJournal::batch_ended(HeldOutputs::Part& part) {
   flush();
   tables_.remembered.append_changes();
+  tables_.annotated.append_changes();
   part.needs = appended();
   part.appended = ownership_.has_uncommitted();
 }
@@ -473,6 +475,7 @@ void ShardJournal::renew() {
 
 void ShardJournal::append_unlogged(std::int64_t now_ns) {
   if (tables_.positions.check_overdue(now_ns)) recorder_->append_staged();
+  tables_.annotated.append_changes();
   // An idle shard must not depend on its mark, which Kafka deletes after some days.
   const bool is_idle = std::exchange(appended_at_tick_, appended()) == appended();
   if (is_idle && tables_.transactions.is_on() && !tables_.emits.is_done_noted())

@@ -117,6 +117,8 @@ class ShardJournal {
   Reminders& reminders() { return tables_.reminders; }
   Rows& rows() { return tables_.rows; }
   StoreReader& store() { return tables_.store; }
+  // Changes are logged with the shard's next batch, or at the next tick.
+  Annotations& annotations() { return tables_.annotated.annotations(); }
   CrashLog& crashes() { return crashes_; }
   ShardWatermarks& watermarks() { return tables_.watermarks; }
   const ShardWatermarks& watermarks() const { return tables_.watermarks; }
@@ -290,6 +292,12 @@ class ShardJournal {
   void settle_letter(const LetterId& id);
   // Logs that the shard's dead letters so far are obsolete.
   void reset_letters();
+  // Changes an annotation, and appends it at once. Requires: `is_open()`.
+  void annotate(const journal::Annotation& next) {
+    annotations().set(next);
+    flush();
+    tables_.annotated.append_changes();
+  }
 
   // --- Batches and periodic ticks
   // Queues acknowledgements for the senders of tells. The acknowledgements are sent when the current batch is

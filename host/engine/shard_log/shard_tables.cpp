@@ -29,6 +29,7 @@ ShardTables::ShardTables(const Options& options)
       reminders(options.row_budget, &store),
       rows(Rows::Options{options.row_budget, &store}),
       remembered(options.log),
+      annotated(options.log),
       deliveries({.log = options.log,
                   .positions = positions,
                   .emits = emits,

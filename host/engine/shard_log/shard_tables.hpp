@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <string_view>
 
+#include "host/engine/shard_log/annotation_log.hpp"
 #include "host/engine/shard_log/deliveries.hpp"
 #include "host/engine/shard_log/remembered_log.hpp"
 #include "host/engine/shard_log/shard_requests.hpp"
@@ -70,6 +71,7 @@ class ShardTables {
   Rows rows;
   RememberedLog remembered;
   ShardWatermarks watermarks;
+  AnnotationLog annotated;
   Deliveries deliveries;
 
  private:
@@ -78,6 +80,7 @@ class ShardTables {
   static void for_each(Self& self, const Visit& visit) {
     visit(self.transactions);
     visit(self.watermarks);
+    visit(self.annotated);
     if (self.last_changes != nullptr) visit(*self.last_changes);
     visit(self.requests.letters());
     visit(self.remembered);

@@ -56,6 +56,8 @@ const char* name_of(journal::RecordKind kind) {
       return "light_begin";
     case journal::RecordKind::light_end:
       return "light_end";
+    case journal::RecordKind::annotation:
+      return "annotation";
   }
   return "unknown";
 }
@@ -254,6 +256,11 @@ struct AddBody {
   void operator()(const journal::CheckpointEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::LightBegin& begin) const { object["settings"] = begin.settings; }
   void operator()(const journal::LightEnd& end) const { object["begin"] = end.begin.value; }
+  void operator()(const journal::Annotation& annotation) const {
+    constexpr std::array kinds{"parked", "dropping_rows", "reordered", "receiver"};
+    object[kinds.at(static_cast<std::size_t>(annotation.kind))] = {
+        {"name", management::percent_encode(annotation.name)}, {"value", annotation.value}};
+  }
   void operator()(const journal::Renew& renew) const {
     if (renew.emits_done) object["emits_done"] = json_of_id(*renew.emits_done);
   }

@@ -82,6 +82,7 @@ TEST(RecordCodecTest, EachKindComesBack) {
   comes_back(Watermarks{2, no_watermark, 1'800'000'000'000, 5});
   comes_back(LightBegin{UINT64_MAX});
   comes_back(LightEnd{Sequence(1ULL << 50)});
+  comes_back(Annotation{AnnotationKind::receiver, "name", UINT64_MAX});
 }
 
 // Two tells: one with every field, and one with a null body.

@@ -48,6 +48,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record) {
     journal.transactions().replay(*producer);
   } else if (const auto* watermarks = std::get_if<Watermarks>(&record.body)) {
     journal.watermarks().replay(*watermarks);
+  } else if (const auto* annotation = std::get_if<journal::Annotation>(&record.body)) {
+    journal.annotations().replay(*annotation);
   }
 }
 

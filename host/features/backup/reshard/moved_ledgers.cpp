@@ -107,6 +107,23 @@ class LedgerMover {
     return success();
   }
 
+  // A parking follows its entity. The other annotations concern the whole type.
+  void move_annotations() {
+    using enum journal::AnnotationKind;
+    engine::Annotations of_type;
+    for (const ShardLedgers* one : former_) {
+      one->annotations.for_each([&](journal::Annotation annotation) {
+        if (annotation.kind == parked)
+          return additions_.add({type_, layout_.home(annotation.name)}, annotation);
+        if (annotation.kind == reordered) annotation.value += of_type.value(reordered);
+        of_type.replay(annotation);
+      });
+    }
+    of_type.for_each([this](const journal::Annotation& annotation) {
+      annotation.kind == reordered ? additions_.add({type_, ShardId{0}}, annotation) : add_to_all(annotation);
+    });
+  }
+
   void move_crashes() {
     for (const ShardLedgers* one : former_) {
       for (engine::Crash crash : one->crashes.all()) {
@@ -174,6 +191,7 @@ Result<void> move_ledgers(const Layout& layout, std::span<ShardLedgers* const> f
   SHOAL_TRYV(mover.move_positions(tells, bookmarks));
   SHOAL_TRYV(mover.move_watermarks());
   mover.move_crashes();
+  mover.move_annotations();
   return mover.move_letters(first);
 }
 

@@ -36,6 +36,8 @@ void ShardLedgers::replay(const journal::Record& record) {
     crashes.merge_encoded(logged->crashes);
   } else if (const auto* newest = std::get_if<journal::Watermarks>(&record.body)) {
     watermarks = *newest;
+  } else if (const auto* annotation = std::get_if<journal::Annotation>(&record.body)) {
+    annotations.replay(*annotation);
   }
 }
 

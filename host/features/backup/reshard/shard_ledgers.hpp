@@ -13,6 +13,7 @@
 #include "host/engine/shard_log/open_asks.hpp"
 #include "host/engine/shard_log/pending_emits.hpp"
 #include "host/engine/shard_log/positions.hpp"
+#include "host/engine/shard_tables/annotations.hpp"
 #include "host/engine/shard_tables/letter_ledger.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/crash_list.hpp"
@@ -43,6 +44,7 @@ struct ShardLedgers {
   engine::OpenAsks asks;
   engine::LetterLedger letters;
   engine::CrashList crashes;
+  engine::Annotations annotations;
   journal::Watermarks watermarks;
   bool is_transactional = false;  // its emits are exactly-once output
 };
