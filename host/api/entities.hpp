@@ -274,7 +274,7 @@ inline constexpr Endpoint<EntityPath, Nothing> park_entity{{
     .method = Method::post,
     .path = "/v1/entities/{type}/{id}/park",
     .id = "parkEntity",
-    .summary = "Keep an entity's state and reject its input, until it is unparked or its shard closes",
+    .summary = "Keep an entity's state and reject its input, until it is unparked",
     .access = Access::change,
     .right = Right::operate,
     .served_by = ServedBy::home,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/version.hpp"
 #include "host/application/changes.hpp"
 #include "host/application/elements.hpp"
 #include "host/config/schema.hpp"
@@ -329,7 +330,8 @@ class Planner {
     add_effect(change, fmt::format("reopens {} shard{}{}, about {} s", running->shards,
                                    running->shards == 1 ? "" : "s",
                                    change.kind == "type" ? "" : " of type " + type, seconds));
-    if (running->has_parked)
+    const bool keeps_parked = is_durable(table_of(from_, type)) && cluster::active_version() >= 3;
+    if (running->has_parked && !keeps_parked)
       add_effect(
           change,
           fmt::format("unparks any entities that an operator has parked, unless types.{}.parked lists them",

@@ -7,6 +7,7 @@
 
 #include "host/engine/lane.hpp"
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/engine/outputs/commit_wait.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
 
@@ -61,12 +62,29 @@ void list_parked(const HostParts& host, const std::string& name, std::size_t lim
       });
 }
 
+// Logs that the entity is parked since `unix_ms`, or with 0 that it is not, and waits for the commit.
+void store_parking(engine::Lane& lane, const engine::Shard* home, const std::string& id, std::int64_t unix_ms,
+                   const Callback<void>& done) {
+  if (home == nullptr || !home->is_durable() || !home->journal()->log().may_annotate())
+    return done(success());
+  home->journal()->annotate({journal::AnnotationKind::parked, id, static_cast<std::uint64_t>(unix_ms)});
+  engine::await_commit(lane.core().ctx, lane.core().outflow, *home, done);
+}
+
+Result<void> check_open(const engine::Lane& lane, const engine::Shard* home) {
+  if (home == nullptr || home->is_closing())
+    return error(ErrorCode::unavailable, "the entity's shard is not open: try again");
+  return home->is_durable() ? engine::check_log(*home->journal(), lane.core().outflow)
+                            : Result<void>(success());
+}
+
 void park_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
   const Callback<void> done = respond.acknowledge();
-  host.on_entity(entity, done, [id = entity.id, done](engine::Lane&, engine::Shard* home) {
-    if (home == nullptr || home->is_closing())
-      return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-    done(home->park(id, engine::wall_clock_ns() / engine::ns_per_ms));
+  host.on_entity(entity, done, [id = entity.id, done](engine::Lane& lane, engine::Shard* home) {
+    const std::int64_t unix_ms = engine::wall_clock_ns() / engine::ns_per_ms;
+    Result<void> parked = check_open(lane, home);
+    if (parked) parked = home->park(id, unix_ms);
+    parked ? store_parking(lane, home, id, unix_ms, done) : done(parked);
   });
 }
 
@@ -96,7 +114,11 @@ void unpark_entity(const HostParts& host, const management::EntityPath& entity, 
   host.lanes.on_shard(
       *found.value().type, found.value().shard, done,
       [type = found.value().type, id = entity.id, done](engine::Lane& lane, const engine::Shard* home) {
-        done(unpark_on(lane, home, *type, id));
+        const bool is_logged = home != nullptr && home->is_durable() &&
+                               home->journal()->annotations().value(journal::AnnotationKind::parked, id) > 0;
+        Result<void> unparked = is_logged ? check_open(lane, home) : Result<void>(success());
+        if (unparked) unparked = unpark_on(lane, home, *type, id);
+        unparked&& is_logged ? store_parking(lane, home, id, 0, done) : done(unparked);
       });
 }
 

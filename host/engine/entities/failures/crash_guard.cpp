@@ -11,6 +11,12 @@
 
 namespace shoal::engine {
 
+namespace {
+
+constexpr const char* why_parked_by_operator = "an operator has parked the entity: run 'shoal entity unpark'";
+
+}  // namespace
+
 std::string why_suspended(std::string_view type) {
   return fmt::format(
       "type {0} is suspended, because it has crashed hosts {1} times within {2} minutes: load a fixed "
@@ -68,8 +74,7 @@ Result<void> CrashGuard::park(std::string_view id, std::int64_t unix_ms) {
     return error(ErrorCode::refused,
                  "the entity's shard already has {} parked entities: unpark or erase some", parked_max);
   }
-  parked_.try_emplace(std::string(id),
-                      Parked{unix_ms, 0, "an operator has parked the entity: run 'shoal entity unpark'"});
+  parked_.try_emplace(std::string(id), Parked{unix_ms, 0, why_parked_by_operator});
   update_screens();
   return success();
 }
@@ -77,6 +82,13 @@ Result<void> CrashGuard::park(std::string_view id, std::int64_t unix_ms) {
 void CrashGuard::unpark(std::string_view id) {
   const auto found = parked_.find(id);
   if (found != parked_.end() && found->second.crashes == 0) parked_.erase(found);
+  update_screens();
+}
+
+void CrashGuard::restore_parked(const Annotations::Values& logged) {
+  std::erase_if(parked_, [](const auto& parked) { return parked.second.crashes == 0; });
+  for (const auto& [id, unix_ms] : logged)
+    parked_.try_emplace(id, Parked{static_cast<std::int64_t>(unix_ms), 0, why_parked_by_operator});
   update_screens();
 }
 

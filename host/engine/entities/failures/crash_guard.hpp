@@ -16,6 +16,7 @@
 #include "host/engine/counters/dead_letter.hpp"
 #include "host/engine/entities/timers/timer_queue.hpp"
 #include "host/engine/entities/type_policy.hpp"
+#include "host/engine/shard_tables/annotations.hpp"
 #include "host/engine/turns/crash_list.hpp"
 #include "host/engine/turns/turn.hpp"
 #include "shoal/base/result.hpp"
@@ -76,11 +77,12 @@ class CrashGuard {
   // Empty if the entity is not parked here.
   std::string_view why_parked(std::string_view id) const;
   bool is_parked(std::string_view id) const { return screens_ && !why_parked(id).empty(); }
-  // Parks the entity at an operator's request, until `unpark` or until the shard closes. Fails if too many
-  // entities are parked.
+  // Parks the entity at an operator's request, until `unpark`. Fails if too many entities are parked.
   Result<void> park(std::string_view id, std::int64_t unix_ms);
   // Undoes `park`. The effects of crashes are undone in the list of crashes.
   void unpark(std::string_view id);
+  // Replaces the operator's parkings with those in the shard's log. The values are their Unix times in ms.
+  void restore_parked(const Annotations::Values& logged);
   // The entities that crashes or an operator have parked.
   const std::map<std::string, Parked, std::less<>>& parked() const { return parked_; }
   // The entities of all shards that the configuration parks, or null.

@@ -56,7 +56,10 @@ void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
   ctx.turn.begin();  // if the module crashes, no record is blamed
   Result<void> outcome = shard->erase(ctx.turn, id, ctx.options.clock.wall_ns());
-  if (outcome) shard->guard().unpark(id);
+  if (outcome) {
+    shard->guard().unpark(id);
+    shard->journal()->annotate({journal::AnnotationKind::parked, id, 0});
+  }
   if (outcome && shard->guard().parked().contains(id))
     ctx.options.crashes->change([&](CrashList& crashes) { crashes.unpark(shard->type_number(), id); });
   reply_after_commit(ctx, outflow, *shard->journal(), {},
