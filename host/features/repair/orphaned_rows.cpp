@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
+#include <set>
+#include <utility>
 
 #include "host/deployment/stored_shapes.hpp"
 #include "host/engine/lane.hpp"
@@ -54,11 +56,16 @@ class OrphanMonitor {
     due_ = now + std::chrono::seconds(2);
     census_->warnings = warnings_of(census_->counts);
     census_->is_running = true;
+    const Drops drops = std::exchange(census_->drops, {});
     lock.unlock();
+    for (const auto& [type, collection] : drops) continue_drop(type, collection);
     host_.lanes.gather<Count>(&count_rows, [census = census_](const std::vector<Count>& counts) {
       const std::lock_guard of_lane(census->mutex);
       census->counts.clear();
-      for (const Count& one : counts) census->counts[one.type][one.rows.name] += one.rows.count;
+      for (const Count& one : counts) {
+        if (one.rows.count > 0) census->counts[one.type][one.rows.name] += one.rows.count;
+        if (one.is_dropping) census->drops.emplace(one.type, one.rows.name);
+      }
       census->is_running = false;
     });
   }
@@ -73,12 +80,15 @@ class OrphanMonitor {
   struct Count {
     std::string type;
     engine::Rows::Collection rows;
+    bool is_dropping = false;
   };
+  using Drops = std::set<std::pair<std::string, std::string>>;               // types and collections
   using Counts = std::map<std::string, std::map<std::string, std::size_t>>;  // by type and collection
   struct Census {
     std::mutex mutex;
     bool is_running = false;
     Counts counts;
+    Drops drops;
     HostHealth::Issues warnings;
   };
 
@@ -87,10 +97,25 @@ class OrphanMonitor {
     lane.core().ctx.shards.for_each([&](engine::Shard& shard) {
       if (!shard.is_durable() || !shard.is_open()) return;
       for (const engine::Rows::Collection& rows : shard.journal()->rows().collections()) {
-        if (rows.count > 0) counts.push_back({shard.type().name, rows});
+        counts.push_back({shard.type().name, rows});
       }
+      for (const auto& [name, value] :
+           shard.journal()->annotations().of(journal::AnnotationKind::dropping_rows))
+        counts.push_back({shard.type().name, {name}, true});
     });
     return counts;
+  }
+
+  // Takes up a deletion that a restart, a move or a rollout has interrupted.
+  void continue_drop(const std::string& name, const std::string& collection) const {
+    const auto type = host_.types.find(name);
+    if (type == nullptr) return;
+    const std::uint64_t rollout = type->rollout->number();
+    const bool is_declared = DeclaredCollections(*type).has(collection);
+    host_.lanes.on_each_lane([number = type->number, collection, rollout, is_declared](engine::Lane& lane) {
+      auto& drops = lane.part<engine::RowDrops>();
+      is_declared ? drops.cancel(number, collection) : drops.resume(number, collection, rollout);
+    });
   }
 
   HostHealth::Issues warnings_of(const Counts& counts) const {
@@ -132,7 +157,8 @@ Result<management::DroppingRows> drop_rows(const HostParts& host, const manageme
     spdlog::info("type {}: deleting the rows of the collection '{}'", request.type, request.collection);
     host.lanes.on_each_lane(
         [number = type->number, collection = request.collection, rollout](engine::Lane& lane) {
-          lane.part<engine::RowDrops>().add(number, collection, rollout);
+          lane.part<engine::RowDrops>().add(number, collection);
+          lane.part<engine::RowDrops>().resume(number, collection, rollout);
         });
   }
   return management::DroppingRows{request.type};

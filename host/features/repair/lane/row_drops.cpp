@@ -8,13 +8,32 @@
 
 namespace shoal::engine {
 
-void RowDrops::add(TypeNumber type, const std::string& collection, std::uint64_t rollout) {
+void RowDrops::for_each_log(TypeNumber type, const std::function<void(ShardJournal&)>& visit) const {
   const LaneType* found = ctx_.shards.find(type);
   if (found == nullptr) return;
-  found->for_each_shard([&](Shard& shard) {
-    if (shard.is_durable() &&
-        std::ranges::count(shard.journal()->rows().collections(), collection, &Rows::Collection::name) > 0)
-      drops_[{type, shard.id(), collection + '\0'}] = {rollout};
+  found->for_each_shard([&](const Shard& shard) {
+    if (shard.is_durable() && shard.is_open()) visit(*shard.journal());
+  });
+}
+
+void RowDrops::add(TypeNumber type, const std::string& collection) const {
+  for_each_log(type, [&](ShardJournal& journal) {
+    if (std::ranges::count(journal.rows().collections(), collection, &Rows::Collection::name) > 0)
+      journal.annotations().set({Annotations::Kind::dropping_rows, collection, 1});
+  });
+}
+
+void RowDrops::resume(TypeNumber type, const std::string& collection, std::uint64_t rollout) {
+  for_each_log(type, [&](ShardJournal& journal) {
+    if (journal.annotations().value(Annotations::Kind::dropping_rows, collection) > 0)
+      drops_.try_emplace({type, journal.log_shard().shard, collection + '\0'},
+                         Drop{rollout, journal.ownership()});
+  });
+}
+
+void RowDrops::cancel(TypeNumber type, const std::string& collection) const {
+  for_each_log(type, [&](ShardJournal& journal) {
+    journal.annotations().set({Annotations::Kind::dropping_rows, collection, 0});
   });
 }
 
@@ -24,10 +43,15 @@ bool RowDrops::step() {
   Drop& drop = drops_.begin()->second;
   Shard* shard = ctx_.shards.find(type, number);
   const bool applies = shard != nullptr && shard->is_durable() && shard->is_open() &&
-                       !shard->flags().is_leaving &&
+                       !shard->flags().is_leaving && shard->journal()->ownership() == drop.ownership &&
                        ctx_.shards.find(type)->plan.rollout->number() == drop.rollout;
   if (applies && (!shard->may<Work::reset>() || !outflow_.capacity().in_log)) return false;
-  if (!applies || !drop_some(*shard, prefix, drop)) drops_.erase(drops_.begin());
+  if (applies && drop_some(*shard, prefix, drop)) return true;
+  // After a failed read, the scan has ended early. The shard is rebuilt, and the work is then resumed.
+  if (applies && shard->is_open() && !shard->journal()->store().has_failed())
+    shard->journal()->annotations().set(
+        {Annotations::Kind::dropping_rows, prefix.substr(0, prefix.size() - 1), 0});
+  drops_.erase(drops_.begin());
   return true;
 }
 
