@@ -85,9 +85,9 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "records_reordered",
      .cause =
          "their keys have been in several partitions, and newer records ran first, so states may be stale",
-     .next_step = "rebuild the type with shards = 1, which runs all records in timestamp order, and then "
-                  "reshard it; or "
-                  "let its handler ignore older records, and process them again"},
+     .next_step =
+         "let its handler ignore older records, and process them again; or rebuild the type from "
+         "the topic with shards = 1, which runs all records in timestamp order, and then reshard it"},
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",
      .command = "shoal status"},

@@ -27,6 +27,8 @@ void LaneContext::watch_order(const Shard& shard, std::uint64_t entity_hash, std
       static_cast<std::uint32_t>(shard.type_number().value + source + shard.journal()->ownership());
   if (!order_watch.add(entity_hash, stream, record)) return;
   if (const auto& of_type = shards.find(shard.type_number())->plan.counters) count(of_type->reordered);
+  Annotations& annotations = shard.journal()->annotations();
+  annotations.set({Annotations::Kind::reordered, {}, annotations.value(Annotations::Kind::reordered) + 1});
 }
 
 void LaneContext::set_outputs(const OutputTable& next) {

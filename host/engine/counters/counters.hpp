@@ -170,6 +170,8 @@ struct TypeCounters {
   std::atomic<std::uint64_t> breaker_trips{0};
   std::atomic<std::uint64_t> gate_waits{0};  // how often a gate has stopped a sender's forwarded records
   std::atomic<std::uint64_t> reordered{0};   // see OrderWatch
+  // The same, but according to the logs of the lane's shards, as of the last tick.
+  std::atomic<std::uint64_t> reordered_in_logs{0};
   // The number of remembered entities, and how many of them have yet to be started, as of the last tick.
   std::atomic<std::uint64_t> remembered{0};
   std::atomic<std::uint64_t> to_start{0};

@@ -133,11 +133,24 @@ void DueTurns::publish_workers(const LaneType& type) const {
   type.plan.counters->failing_workers.store(failing, std::memory_order_relaxed);
 }
 
+// An operator ends the warning by giving up the order of timestamps.
+void DueTurns::publish_reordered(const LaneType& type) {
+  std::uint64_t reordered = 0;
+  type.for_each_shard([&](const Shard& shard) {
+    if (!shard.is_open()) return;
+    Annotations& annotations = shard.journal()->annotations();
+    if (!type.plan.policy.joins_by_timestamp) annotations.set({Annotations::Kind::reordered, {}, 0});
+    reordered += annotations.value(Annotations::Kind::reordered);
+  });
+  type.plan.counters->reordered_in_logs.store(reordered, std::memory_order_relaxed);
+}
+
 void DueTurns::show() const {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters != nullptr && type.plan.policy.has_workers) publish_workers(type);
     if (type.plan.counters != nullptr) publish_waiting_entities(type);
     if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none) continue;
+    publish_reordered(type);
     std::uint64_t reminders = 0;
     std::uint64_t rows = 0;
     std::uint64_t row_bytes = 0;

@@ -41,6 +41,7 @@ class DueTurns {
   void start_remembered(const LaneType& type);
   void start_worker(Shard& shard, std::string_view id);
   void publish_workers(const LaneType& type) const;
+  static void publish_reordered(const LaneType& type);
 
   LaneContext& ctx_;
   Outflow& outflow_;

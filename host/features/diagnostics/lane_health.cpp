@@ -129,7 +129,7 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
                           "type {} is event-sourced, but its handlers change its state directly", type.name),
                       .type = type.name});
   }
-  const std::uint64_t reordered = type.sum(&engine::TypeCounters::reordered);
+  const std::uint64_t reordered = type.sum(&engine::TypeCounters::reordered_in_logs);
   if (reordered > 0 && config::settings_of(config, type.name).source_order == "timestamp") {
     issues.push_back({.code = "records_reordered",
                       .message = fmt::format("type {}: at least {} of its records have run out of order",

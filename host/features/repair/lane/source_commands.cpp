@@ -134,6 +134,7 @@ Result<std::vector<std::string>> SourceCommands::begin_reset(TypeNumber type, Sh
   }
   if (shard->is_durable()) {
     shard->journal()->reset_letters();
+    shard->journal()->annotate({journal::AnnotationKind::reordered, {}, 0});
     return ids_in_memory(*shard);
   }
   shard->requests().letters().clear();
