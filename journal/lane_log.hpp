@@ -63,6 +63,7 @@ struct Claimed {
   // missing.
   std::vector<OwnedEpoch> epochs;
   JournalId journal{};
+  std::int64_t loss_accepted_ms = 0;  // see LogMemory::loss_accepted_ms
 };
 
 enum class ClaimRefusal : std::uint8_t {

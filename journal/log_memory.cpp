@@ -88,10 +88,22 @@ std::vector<LogMemory::Remembered> LogMemory::shards() const {
   return all;
 }
 
+std::int64_t LogMemory::loss_accepted_ms_locked(const std::string& log) const {
+  std::int64_t latest_ms = 0;
+  for (const auto& [name, unix_ms] : accepted_) {
+    if (name.empty() || name == log) latest_ms = std::max(latest_ms, unix_ms);
+  }
+  return latest_ms;
+}
+
+std::int64_t LogMemory::loss_accepted_ms(const std::string& log) const {
+  const std::lock_guard lock(mutex_);
+  return loss_accepted_ms_locked(log);
+}
+
 bool LogMemory::is_accepted(const std::string& log, std::int64_t unix_ms) const {
-  return std::ranges::any_of(accepted_, [&](const auto& loss) {
-    return (loss.first.empty() || loss.first == log) && unix_ms <= loss.second;
-  });
+  const std::int64_t accepted_ms = loss_accepted_ms_locked(log);
+  return accepted_ms > 0 && unix_ms <= accepted_ms;
 }
 
 void LogMemory::forget(AcceptedLosses accepted) {

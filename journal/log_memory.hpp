@@ -44,6 +44,8 @@ class LogMemory {
 
   // Forgets what precedes these times, and makes `merge` ignore it.
   void forget(AcceptedLosses accepted);
+  // The latest of those times that applies to the log, or 0.
+  std::int64_t loss_accepted_ms(const std::string& log) const;
   // Dates the shards that have changed since the last call, and returns false if there are none.
   bool stamp(std::int64_t unix_ms);
   // Returns the shards as of the last `stamp`.
@@ -65,6 +67,7 @@ class LogMemory {
   };
 
   Result<void> check_locked(const std::string& log, ShardId shard, const JournalId& id, Sequence last) const;
+  std::int64_t loss_accepted_ms_locked(const std::string& log) const;
   bool is_accepted(const std::string& log, std::int64_t unix_ms) const;
 
   mutable std::mutex mutex_;

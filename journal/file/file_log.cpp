@@ -172,6 +172,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   }
   Claimed claimed{shard, epoch, claim.decision, next, claim.earlier_lease_ms, owned_epochs(owned.chain, next),
                   id};
+  if (options_.memory != nullptr) claimed.loss_accepted_ms = options_.memory->loss_accepted_ms(request.type);
   owned_.emplace(shard, std::move(owned));
   return ClaimOutcome(std::move(claimed));
 }

@@ -144,8 +144,10 @@ void KafkaShard::own() {
   in_flight_.clear();  // the claim, if it was fetched before its acknowledgement
   const Offset start = chain_.is_resumed() ? shared_.topics.start_of(place_) : *chain_.first_offset();
   end_fetch();
+  const LogMemory* memory = shared_.options.memory;
   shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
-                                        chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
+                                        chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_,
+                                        memory == nullptr ? 0 : memory->loss_accepted_ms(request_.type)});
   if (chain_.checkpoint() && chain_.checkpoint()->offset > start && !chain_.false_base())
     deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   delete_what_may_go();

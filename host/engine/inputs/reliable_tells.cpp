@@ -56,7 +56,7 @@ const modules::MessageType* find_receivable(const Catalogue& catalogue, std::str
 }
 
 TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number) {
-  return {window.source,
+  return {window.source_at(number).source,
           sender.type_number(),
           sender.id(),
           false,

@@ -84,6 +84,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   ownership_.claimed(outcome, now_ns);
   tables_.emits.claimed(outcome);
   tables_.transactions.claimed(outcome);
+  tables_.tells.windows().claimed(outcome.loss_accepted_ms);
   tables_.asks.claimed(outcome.next);
   tables_.requests.letters().claimed(outcome);
   checkpoint_.claimed(outcome);

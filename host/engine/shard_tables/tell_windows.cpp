@@ -60,10 +60,16 @@ const TellWindows::Window* TellWindows::oldest() const {
 }
 
 // Another log of the same shard, which begins with the same numbers, is another source.
-std::uint32_t TellWindows::source_of(const Window& window) const {
+std::uint32_t TellWindows::source_of(const Window& window, std::int64_t began_ms) const {
   std::string name(window.forwards() ? "forwarded:" : "from:");
-  name.append(type_).append("/").append(std::to_string(window.began_ms));
+  name.append(type_).append("/").append(std::to_string(began_ms));
   return journal::type_number(name).value;
+}
+
+// Forwarded records keep their source, because those that are read again are duplicates indeed.
+void TellWindows::begin_at(Window& window, std::int64_t began_ms) const {
+  window.began_ms = window.forwards() ? began_ms : std::max(began_ms, loss_accepted_ms_);
+  window.source = source_of(window, window.began_ms);
 }
 
 TellWindows::Window& TellWindows::window_of(std::string_view type, ShardId shard, std::int64_t now_ms) {
@@ -82,13 +88,13 @@ TellWindows::Window& TellWindows::open_window(std::string_view type, ShardId sha
   if (!is_new) return window;
   window.type = type;
   window.shard = shard;
-  window.began_ms = now_ms;
+  std::int64_t began_ms = now_ms;
   if (const auto* known =
           positions_.find(found->first.sink, Partition{static_cast<std::int32_t>(shard.value)})) {
-    window.began_ms = known->last.timestamp_ms;
+    began_ms = known->last.timestamp_ms;
     window.first = static_cast<std::uint64_t>(std::max(known->last.offset.value + 1, known->low.value));
   }
-  window.source = source_of(window);
+  begin_at(window, began_ms);
   return window;
 }
 
@@ -125,23 +131,25 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
                                               std::int64_t now_ns,
                                               const std::function<void(std::uint64_t)>& committed) {
   const auto found = windows_.find(target);
-  if (found == windows_.end() || found->second.source != mark.source || mark.number > found->second.next())
-    return nullptr;
+  if (found == windows_.end()) return nullptr;
   Window& window = found->second;
+  const FormerSource oldest = window.source_at(window.first);
+  const std::uint64_t below = std::min(mark.number, oldest.end);
+  if (oldest.source != mark.source || below > window.next()) return nullptr;
   // A fenced owner may be told of its successor's tells, whose numbers it has just given to its own.
-  if (window.is_staged && mark.number > window.first &&
-      !window.queue.is_logged_by(mark.number - window.first - 1, UINT64_MAX))
+  if (window.is_staged && below > window.first &&
+      !window.queue.is_logged_by(below - window.first - 1, UINT64_MAX))
     return nullptr;
   window.distance = mark.distance;
-  if (mark.number > window.first) {
-    const std::size_t count = mark.number - window.first;
+  if (below > window.first) {
+    const std::size_t count = below - window.first;
     for (std::size_t index = 0; index < count && !window.forwards(); ++index) {
       if (const std::uint64_t cause = window.queue.cause(index); cause != 0) committed(cause);
     }
     bytes_of(window) -= window.queue.encoded(0, count).size();
     size_ -= count;
     window.queue.pop_front(count);
-    window.first = mark.number;
+    window.first = below;
     window.moved_ns = now_ns;
     window.pause_ns = times_.resend_after_ns;
     window.due_ns = now_ns + window.pause_ns;
@@ -183,7 +191,9 @@ std::vector<journal::TellBlock> TellWindows::blocks(std::size_t bytes_max) const
     const TellQueue& queue = window.queue;
     for (std::size_t index = 0; index < queue.size(); index += blocks.back().count) {
       std::size_t count = 1;
-      while (index + count < queue.size() && queue.encoded(index, count + 1).size() <= bytes_max) ++count;
+      const std::uint64_t end = std::min(window.source_at(window.first + index).end, window.next());
+      while (window.first + index + count < end && queue.encoded(index, count + 1).size() <= bytes_max)
+        ++count;
       blocks.push_back(window.block(index, count));
     }
   }
@@ -202,9 +212,9 @@ void TellWindows::replay(const journal::TellBlock& block) {
   const TellTarget target{number_of_sink(block.type), block.shard};
   ReplayedWindow& replayed = replayed_[target];
   replayed.type = block.type;
-  replayed.began_ms = block.began_ms;
+  replayed.began_ms = std::max(replayed.began_ms, block.began_ms);
   ReplayedBlock& known = replayed.blocks[block.first];
-  if (block.count > known.count) known = {block.count, std::string(block.tells)};
+  if (block.count > known.count) known = {block.count, block.began_ms, std::string(block.tells)};
   drop_acknowledged(target, replayed);
 }
 
@@ -229,6 +239,7 @@ void TellWindows::recovered() {
   drop_acknowledged_replayed();
   for (const auto& [target, replayed] : replayed_) {
     Window& window = open_window(replayed.type, target.shard, replayed.began_ms);
+    begin_at(window, std::max(window.began_ms, replayed.began_ms));
     window.pause_ns = times_.resend_after_ns;
     if (!replayed.blocks.empty())
       window.first = std::max(replayed.blocks.begin()->first, acknowledged_below(target));
@@ -238,9 +249,14 @@ void TellWindows::recovered() {
       window.queue.push(tell);
       window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
     };
-    for (const auto& [first, block] : replayed.blocks)
+    for (const auto& [first, block] : replayed.blocks) {
       journal::for_each_tell({.type = {}, .first = first, .count = block.count, .tells = block.tells},
                              push_new);
+      if (block.began_ms == window.began_ms) continue;
+      if (window.former.empty() || window.former.back().began_ms != block.began_ms)
+        window.former.push_back({0, block.began_ms, source_of(window, block.began_ms)});
+      window.former.back().end = window.next();
+    }
     window.queue.set_record(0, journal::Sequence{1});  // all that has been read is committed
     size_ += window.queue.size();
     bytes_of(window) += window.queue.bytes();

@@ -72,6 +72,13 @@ std::uint32_t number_of_sink(std::string_view type);
 
 class TellWindows {
  public:
+  // The tells below `end` were numbered before the log lost records, and keep the source that they had then.
+  struct FormerSource {
+    std::uint64_t end = 0;
+    std::int64_t began_ms = 0;
+    std::uint32_t source = 0;
+  };
+
   struct Window {
     std::string type;  // with `shard`, identifies the receiving shard
     ShardId shard{};
@@ -100,14 +107,22 @@ class TellWindows {
     std::uint64_t barrier = 0;
     std::int64_t barrier_ns = 0;
     std::int64_t drained_ns = 0;
+    std::vector<FormerSource> former{};  // in ascending order; usually empty
 
+    FormerSource source_at(std::uint64_t number) const {
+      for (const FormerSource& one : former) {
+        if (number < one.end) return one;
+      }
+      return {UINT64_MAX, began_ms, source};
+    }
     bool forwards() const { return type == forward_type; }
     std::uint64_t next() const { return first + queue.size(); }
     // Returns `count` tells from the queue's `index` on. The block is valid until the queue changes.
+    // Requires: they have the same source.
     journal::TellBlock block(std::size_t index, std::size_t count) const {
       return {type,
               shard,
-              began_ms,
+              source_at(first + index).began_ms,
               first + index,
               static_cast<std::uint32_t>(count),
               queue.encoded(index, count)};
@@ -197,6 +212,9 @@ class TellWindows {
   void note_in(SourcePositions& positions) const;
 
   // --- Recovery
+  // A log that has lost records uses their numbers again, which the receivers would take for duplicates. So
+  // a window that began before an operator accepted such a loss sends its new tells as another source.
+  void claimed(std::int64_t loss_accepted_ms) { loss_accepted_ms_ = loss_accepted_ms; }
   // Blocks may overlap and come in any order, because a checkpoint repeats older tells.
   void replay(const journal::TellBlock& block);
   // Frees the replayed tells that the log shows as acknowledged.
@@ -208,6 +226,7 @@ class TellWindows {
  private:
   struct ReplayedBlock {
     std::uint32_t count = 0;
+    std::int64_t began_ms = 0;
     std::string tells;
   };
   struct ReplayedWindow {
@@ -226,13 +245,15 @@ class TellWindows {
   Window& open_window(std::string_view type, ShardId shard, std::int64_t now_ms);
   std::uint64_t acknowledged_below(const TellTarget& target) const;
   void drop_acknowledged(const TellTarget& target, ReplayedWindow& replayed) const;
-  std::uint32_t source_of(const Window& window) const;
+  std::uint32_t source_of(const Window& window, std::int64_t began_ms) const;
+  void begin_at(Window& window, std::int64_t began_ms) const;
   std::size_t& bytes_of(const Window& window) { return window.forwards() ? forward_bytes_ : bytes_; }
   void update_hold(Window& window);
 
   std::string type_;
   const SourcePositions& positions_;
   TellTimes times_;
+  std::int64_t loss_accepted_ms_ = 0;
   std::map<TellTarget, Window> windows_;  // the windows that were used since recovery
   std::map<TellTarget, ReplayedWindow> replayed_;
   std::vector<WindowsOfType> index_;

@@ -57,6 +57,7 @@ class TellMover {
     }
     for (const auto& [target, window] : sender.tells.all()) {
       moved_.sources.insert({target.sink, window.source});
+      for (const auto& former : window.former) moved_.sources.insert(former.source);
       began_ms_ = std::max(began_ms_, window.began_ms + 1);
     }
   }
@@ -70,12 +71,12 @@ class TellMover {
     if (senders == nullptr) acknowledge(from, window);
     const auto receiver = ledgers_.find({type, window.shard});
     const Partition partition{static_cast<std::int32_t>(from.shard.value)};
-    const auto* applied = receiver == ledgers_.end()
-                              ? nullptr
-                              : receiver->second->positions.logged().find(window.source, partition);
     for (std::size_t index = 0; index < window.queue.size(); ++index) {
-      if (applied != nullptr && applied->holds(Offset{static_cast<std::int64_t>(window.first + index)}))
-        continue;
+      const std::uint64_t number = window.first + index;
+      const auto* applied = receiver == ledgers_.end() ? nullptr
+                                                       : receiver->second->positions.logged().find(
+                                                             window.source_at(number).source, partition);
+      if (applied != nullptr && applied->holds(Offset{static_cast<std::int64_t>(number)})) continue;
       const journal::StoredTell tell = window.queue.at(index);
       if (window.forwards()) {
         SHOAL_TRYV(take_back(type, tell));
