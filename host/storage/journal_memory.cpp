@@ -14,13 +14,19 @@
 namespace shoal::control {
 namespace {
 
-constexpr const char* memory_file = "journal-memory";
 constexpr std::chrono::seconds memory_save_interval{2};
 
 }  // namespace
 
-Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_directory,
-                                              journal::LogMemory& logs) {
+std::filesystem::path memory_file(const std::filesystem::path& data_directory) {
+  return data_directory / "journal-memory";
+}
+
+std::filesystem::path memories_directory(const std::filesystem::path& journal_directory) {
+  return journal_directory / "memories";
+}
+
+Result<RememberedJournal> read_journal_memory(const std::filesystem::path& file, journal::LogMemory& logs) {
   RememberedJournal known;
   const auto decode = [&](std::string_view bytes) -> Result<void> {
     std::istringstream in{std::string(bytes)};
@@ -31,8 +37,7 @@ Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_
     return error(ErrorCode::failed, "its checksum does not match");
   };
   SHOAL_TRYV(process::read_state_file(
-      data_directory / memory_file,
-      "the next start cannot tell whether the journal is the right one, or has lost records", decode));
+      file, "the next start cannot tell whether the journal is the right one, or has lost records", decode));
   return known;
 }
 
@@ -58,7 +63,7 @@ JournalMemory::~JournalMemory() {
 }
 
 Result<void> JournalMemory::load() {
-  SHOAL_TRY(known, read_journal_memory(data_directory_, logs_));
+  SHOAL_TRY(known, read_journal_memory(memory_file(data_directory_), logs_));
   const std::lock_guard lock(mutex_);
   place_ = std::move(known.place);
   return success();
@@ -114,6 +119,13 @@ std::optional<cluster::Version> JournalMemory::noted_version() const {
   return noted_version_ == 0 ? std::nullopt : std::optional(noted_version_);
 }
 
+void JournalMemory::copy_to(std::filesystem::path file) {
+  std::error_code ignored;  // `save` reports a failure
+  std::filesystem::create_directory(file.parent_path(), ignored);
+  const std::lock_guard saving(save_mutex_);
+  copy_ = std::move(file);
+}
+
 void JournalMemory::save() {
   const std::lock_guard saving(save_mutex_);
   std::unique_lock lock(mutex_);
@@ -121,8 +133,9 @@ void JournalMemory::save() {
   const std::string place = place_;
   lock.unlock();
   if (!logs_.stamp(process::unix_ms()) && !is_unsaved_) return;
-  const Result<void> saved =
-      replace_file(data_directory_ / memory_file, cluster_ + "\n" + place + "\n" + logs_.encode());
+  const std::string text = cluster_ + "\n" + place + "\n" + logs_.encode();
+  Result<void> saved = replace_file(memory_file(data_directory_), text);
+  if (saved && !copy_.empty()) saved = replace_file(copy_, text);
   if (!saved && !is_unsaved_)
     spdlog::warn("the next start may not notice if the journal has lost records: {}", saved.error().message);
   is_unsaved_ = !saved;

@@ -22,10 +22,12 @@ struct RememberedJournal {
   std::string place{};  // empty if there is no memory
 };
 
-// Adds a data directory's memory to `logs`. A missing file adds nothing.
-// Fails as `read_state_file` does.
-Result<RememberedJournal> read_journal_memory(const std::filesystem::path& data_directory,
-                                              journal::LogMemory& logs);
+// The host's memory in its data directory.
+std::filesystem::path memory_file(const std::filesystem::path& data_directory);
+// The copies of the hosts' memories in a file journal, with which a copy of that journal can be verified.
+std::filesystem::path memories_directory(const std::filesystem::path& journal_directory);
+// Adds the file's memory to `logs`. A missing file adds nothing. Fails as `read_state_file` does.
+Result<RememberedJournal> read_journal_memory(const std::filesystem::path& file, journal::LogMemory& logs);
 // Forgets what the notes accept as lost for that cluster.
 void apply_notes(const journal::Notes& notes, const std::string& cluster, journal::LogMemory& logs);
 
@@ -47,6 +49,8 @@ class JournalMemory {
   // Must succeed before the host changes the journal. Fails with `refused` if the journal has none of the
   // remembered entity types' logs, or is too new for this build. It blocks as long as `has_log` does.
   Result<void> admit(const Found& found);
+  // From now on, the memory is also saved in this file.
+  void copy_to(std::filesystem::path file);
   journal::LogMemory& logs() { return logs_; }
   // Remembers that the journal has had this revision. Fails with bad_config if it has had a later one.
   Result<void> admit_revision(std::uint64_t number);
@@ -63,7 +67,8 @@ class JournalMemory {
   std::string place_;
   cluster::Version noted_version_ = 0;
   bool is_admitted_ = false;
-  std::mutex save_mutex_;    // guards the file and the next field
+  std::mutex save_mutex_;  // guards the files and the next two fields
+  std::filesystem::path copy_;
   bool is_unsaved_ = false;  // the last attempt has failed
   base::Worker writer_{{"journal memory"}};
 };
