@@ -22,6 +22,7 @@
 #include <optional>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "shoal/detail/change_callback.hpp"
 #include "shoal/detail/window_panes.hpp"
@@ -55,8 +56,8 @@ class Windows : public detail::WindowPanes {
   // of shape, the input may go to an open window of the former shape instead of opening a new one.
   //
   // The other callbacks give early results. `replaced(Window)` gets the former bounds of each session that
-  // the input has extended or merged. Then `changed(Window, const Value&)` gets each window that has the
-  // input.
+  // the input has extended or merged, oldest first. Then `changed(Window, const Value&)` gets each window
+  // that has the input.
   template <class Change, class Changed = Ignore, class Replaced = Ignore>
   bool add(Context& ctx, Change&& change, const Changed& changed = ignore,
            const Replaced& replaced = ignore) const {
@@ -68,7 +69,7 @@ class Windows : public detail::WindowPanes {
       if (const std::optional<Pane> former = former_pane_for(ctx)) {
         pane = former;
         value.emplace(former->row.value_as<Value, Older...>(unknown));
-      } else if (pane && pane->span.start < pane->span.end) {
+      } else if (pane) {
         open(ctx, *pane);
         value.emplace(Value{});
       } else {
@@ -150,6 +151,8 @@ class Windows : public detail::WindowPanes {
     const Window own = session.span;
     const Timestamp own_end = session.window().start + session.grid.size;
     std::optional<Value> value;
+    std::optional<Window> oldest;  // of the replaced sessions
+    std::vector<Window> later;     // the others, newest first
     for (auto pane = current_pane_before(ctx, std::max(own.end, own.start + Milliseconds{1}));
          pane && pane->span.end > own.start && pane->window().start < own_end;) {
       Value earlier = pane->row.template value_as<Value, Older...>(unknown = {});
@@ -164,10 +167,13 @@ class Windows : public detail::WindowPanes {
       const bool is_first = pane->span.start <= own.start;
       if (!is_first || pane->key() != session.key()) {
         rows(ctx).at(pane->key()).erase();
-        replaced(pane->window());
+        if (oldest) later.push_back(*oldest);
+        oldest = pane->window();
       }
       pane = is_first ? std::nullopt : current_pane_before(ctx, pane->span.start);
     }
+    if (oldest) replaced(*oldest);
+    for (; !later.empty(); later.pop_back()) replaced(later.back());
     return value;
   }
 

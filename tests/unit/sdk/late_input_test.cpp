@@ -117,32 +117,22 @@ TEST_F(LateInput, FlinkSideOutputOfSlidingWindows) {
   EXPECT_FALSE(feed(3001));
 }
 
-class LateSessions : public LateInput {
- protected:
-  void begin(std::int64_t lateness) {
-    script.declared.windows = {"windows", session(3s)};
-    for (const auto& [time, watermark] : {std::pair{1000, 2000}, {2000, 4999}, {4500, 4999}, {8500, 7401}}) {
-      feed(time);
-      EXPECT_EQ(advance(watermark - lateness), Results{});
-    }
-    EXPECT_TRUE(feed(7000));
-    feed(11'600);
-    EXPECT_EQ(advance(14'601 - lateness).at(0), (Output{1000, 11'500, 5}));
-  }
-};
-
-TEST_F(LateSessions, FlinkSideOutputWithoutLateness) {
-  begin(0);
-  EXPECT_FALSE(feed(10'000));
-  EXPECT_FALSE(feed(10'100));
-  EXPECT_TRUE(feed(14'500));
-  EXPECT_EQ(advance(20'001), (Results{{14'500, 17'500, 1}}));
+TEST_F(LateInput, AStragglerBehindAClosedSessionIsLate) {
+  script.declared.windows = {"windows", session(5s)};
+  feed(0);
+  EXPECT_EQ(advance(6000), (Results{{0, 5000, 1}}));
+  EXPECT_FALSE(feed(3000));
+  feed(6000);
+  EXPECT_FALSE(feed(3000));
+  EXPECT_EQ(advance(20'000), (Results{{6000, 11'000, 1}}));
 }
 
-TEST_F(LateSessions, FlinkNoSideOutputWithLateness) {
-  begin(10);
-  feed_all({10'000, 14'500});
-  EXPECT_EQ(advance(20'001), (Results{{10'000, 17'500, 3}}));
+TEST_F(LateInput, AStragglerExtendsTheOpenSessionThatContainsIt) {
+  script.declared.windows = {"windows", session(3s)};
+  feed_all({1000, 6000});
+  EXPECT_EQ(advance(3900), Results{});
+  EXPECT_TRUE(feed(3500));
+  EXPECT_EQ(advance(20'000), (Results{{1000, 9000, 3}}));
 }
 
 TEST_F(LateInput, KafkaStreamsChangelogOfHoppingWindows) {
@@ -162,7 +152,7 @@ TEST_F(LateInput, KafkaStreamsSkipsOnlyExpiredWindows) {
 TEST_F(LateInput, KafkaStreamsRetractsMergedSessions) {
   script.declared.windows = {"windows", session(10ms)};
   feed_all({0, 12, 6, 7});
-  EXPECT_EQ(changes, (Results{{0, 10, 1}, {12, 22, 1}, {12, 22}, {0, 10}, {0, 22, 3}, {0, 22, 4}}));
+  EXPECT_EQ(changes, (Results{{0, 10, 1}, {12, 22, 1}, {0, 10}, {12, 22}, {0, 22, 3}, {0, 22, 4}}));
 }
 
 TEST_F(LateInput, KafkaStreamsJoinsWithinTheWindow) {
@@ -216,9 +206,14 @@ TEST_F(LateInput, TheAdviceForTooManyStepsWorks) {
   EXPECT_EQ(advance(100'000'000), (Results{{3}, {8}, {5}, {0}}));
 }
 
-// The windows of one key in Flink's WindowOperator, except that sessions which only touch stay apart.
+// The windows of one key in Flink's WindowOperator, except that sessions which only touch stay apart, and
+// that input behind the watermark must lie within an open session.
 struct FlinkModel {
   bool add(std::int64_t time, std::int64_t value) {
+    const auto has_time = [time](const auto& one) {
+      return one.first.first <= time && time < one.first.second;
+    };
+    if (step == 0 && time < watermark && std::ranges::none_of(open, has_time)) return false;
     bool is_taken = false;
     for (std::int64_t start = step == 0 ? time : time - time % step; start + size > time;
          start -= step == 0 ? size : step) {

@@ -11,8 +11,8 @@
 //
 // Input behind the watermark must not reach a window that the watermark has passed, whether or not that
 // window has been reported. Its pane therefore has a *shift*, which is added to the key's offset. A hopping
-// pane with a shift has a row of its own, and is not part of its first windows. A session's pane begins at
-// the watermark, and the session that much earlier.
+// pane with a shift has a row of its own, and is not part of its first windows. A session starts that much
+// before its pane; only the SDK of 0.2.0 has opened such sessions.
 
 #include <algorithm>
 #include <optional>
@@ -74,12 +74,14 @@ class WindowPanes : public Operator {
   static Timestamp last_instant(Window window) { return window.end - Milliseconds{1}; }
 
   // The pane of the turn's input, or nullopt if all of its windows have closed. That of a session has yet to
-  // be merged with those that it overlaps, and is empty if it cannot be a session of its own anymore.
+  // be merged with those that it overlaps.
   std::optional<Pane> pane_for(const Context& ctx) const {
     const Timestamp time = input_time(ctx);
     const Timestamp watermark = ctx.watermark();
-    if (grid_.is_session())
+    if (grid_.is_session()) {
+      if (time < watermark && !is_in_open_session(ctx, time)) return std::nullopt;
       return Pane{{watermark, std::max(watermark, time + grid_.size)}, grid_, watermark - time};
+    }
     Pane pane{function_ == nullptr ? grid_.pane_at(time) : function_(time), grid_};
     if (!pane.span.contains(time)) fail("has a window function whose result does not contain the given time");
     if (watermark == time || pane.due() >= watermark) return pane;
@@ -183,6 +185,12 @@ class WindowPanes : public Operator {
   }
 
  private:
+  // Any other time behind the watermark may belong to a session that has closed, which leaves no row.
+  bool is_in_open_session(const Context& ctx, Timestamp time) const {
+    const std::optional<Pane> pane = current_pane_before(ctx, ctx.watermark() + Milliseconds{1});
+    return pane && pane->span.end > ctx.watermark() && pane->window().start <= time;
+  }
+
   // These three find panes of any shape.
   std::optional<Pane> pane_before(const Context& ctx, Timestamp start) const {
     return pane_of(seek(ctx, SHOAL_SEEK_BEFORE, start));
