@@ -352,6 +352,15 @@ class Context {
     require_durability(turn_.effects->set_reminder(&turn_, &abi), "set_reminder", name,
                        R"("state" or "events")");
   }
+  // These two set a reminder that fires once: after the delay, or at the time.
+  template <class Payload = NoPayload>
+  void set_reminder(std::string_view name, Milliseconds delay, const Then<Payload>& then = {}) {
+    set_reminder(name, std::chrono::ceil<Milliseconds>(now()) + delay, then);
+  }
+  template <class Duration, class Payload = NoPayload>
+  void set_reminder(std::string_view name, std::chrono::sys_time<Duration> due, const Then<Payload>& then = {}) {
+    set_reminder(name, ReminderSchedule{due}, then);
+  }
   void cancel_reminder(std::string_view name) {
     require_durability(turn_.effects->cancel_reminder(&turn_, detail::to_abi(name)), "cancel_reminder", name,
                        R"("state" or "events")");

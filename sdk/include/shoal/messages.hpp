@@ -116,9 +116,16 @@ struct TimerSchedule {
   Milliseconds interval = {};  // 0 fires once
 };
 
-// When a reminder fires, in wall-clock time.
+// A wall-clock time of any precision, rounded up to a millisecond.
+struct DueTime : Timestamp {
+  constexpr DueTime() = default;
+  template <class Duration>
+  constexpr DueTime(std::chrono::sys_time<Duration> time) : Timestamp(std::chrono::ceil<Milliseconds>(time)) {}
+};
+
+// When a reminder fires.
 struct ReminderSchedule {
-  Timestamp due;
+  DueTime due;
   Milliseconds interval = {};  // 0 fires once
 };
 
