@@ -279,7 +279,7 @@ struct LightEnd {
 };
 
 // These values are stored in logs. FORMAT.md says what the name and the value of each kind mean.
-enum class AnnotationKind : std::uint8_t { parked, dropping_rows, reordered, receiver };
+enum class AnnotationKind : std::uint8_t { parked, dropping_rows, reordered, receiver, lost_timer };
 
 // Replaces the shard's annotation of that kind and name. The value 0 removes it.
 struct Annotation {

@@ -46,6 +46,7 @@ struct EntityTimer {
   std::string payload;
   TimerId due;
   std::chrono::milliseconds delay{0};  // the delay as originally requested
+  std::int64_t awaited_ms = 0;         // the Unix time of a one-shot timer that input has set; otherwise 0
 };
 
 // Receives the entity's state for inspection. The callback is called once, on the lane.

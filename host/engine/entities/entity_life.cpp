@@ -430,6 +430,7 @@ void EntityLife::unload(Turn& turn, Entity& entity) {
 // next record.
 void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
   turn.entity().type = &context_.type_of(entity);
+  if (reason != SHOAL_STOP_REASON_STOPPED) note_lost_timers(entity);
   if (context_.journal) {
     context_.direct_outputs(turn);
     turn.durable()->drop_record();

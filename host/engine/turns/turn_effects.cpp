@@ -129,7 +129,8 @@ struct TurnEffects {
     turn.change().timers.push_back({std::string(to_view(timer->name)), false,
                                     std::chrono::milliseconds(timer->delay_ms),
                                     std::chrono::milliseconds(timer->interval_ms), timer->continuation.id,
-                                    std::string(to_view(timer->continuation.payload))});
+                                    std::string(to_view(timer->continuation.payload)),
+                                    abi->phase != SHOAL_PHASE_CONSTRUCT && abi->phase != SHOAL_PHASE_TIMER});
     return SHOAL_STATUS_OK;
   }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/engine/messages/lane_clock.hpp"
+
 namespace shoal::engine {
 
 namespace {
@@ -27,6 +29,20 @@ void EntityTimers::change(const Turn& turn, const Entity& entity, Attachment& at
   if (!due) return;
   attachment.timers.push_back({std::move(wanted.name), wanted.interval, wanted.continuation_id,
                                std::move(wanted.payload), *due, wanted.delay});
+  if (wanted.is_for_input && wanted.interval.count() == 0)
+    attachment.timers.back().awaited_ms = turn.abi()->now_ns / ns_per_ms + wanted.delay.count();
+}
+
+void EntityTimers::note_losses(const Attachment& attachment) const {
+  constexpr std::size_t names_max = 4;
+  if (attachment.timers.empty() || !context_.journal || !context_.is_open()) return;
+  Annotations& annotations = context_.journal->annotations();
+  for (const EntityTimer& timer : attachment.timers) {
+    const Annotations::Values& known = annotations.of(Annotations::Kind::lost_timer);
+    if (timer.awaited_ms > 0 && known.size() < names_max && !known.contains(timer.name))
+      annotations.set(
+          {Annotations::Kind::lost_timer, timer.name, static_cast<std::uint64_t>(timer.awaited_ms)});
+  }
 }
 
 void EntityTimers::set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,

@@ -30,6 +30,9 @@ class EntityTimers {
   void cancel_retry(Attachment& attachment) const;
   void cancel_mode_end(Attachment& attachment) const;
   void cancel_all(Attachment& attachment) const;
+  // Called when the entity leaves memory without having stopped itself. A durable shard remembers the names
+  // of a few timers that are lost, for `shoal why`.
+  void note_losses(const Attachment& attachment) const;
   // Adopts the timers and the receive timeout that the constructor set when the entity moved to another
   // module version. A timer with unchanged settings keeps its due time.
   void merge(Turn& constructed, const Entity& entity, Attachment& attachment) const;
