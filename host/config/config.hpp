@@ -218,6 +218,7 @@ struct EntityType {
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::string erase_after = "never";      // "never", or the time without a change before erasure
+  std::string erase_by = "input";         // or clock
   std::optional<std::uint32_t> active_entities_max;
   std::string eviction = "tinylfu";  // lru or tinylfu
   std::string on_memory_pressure;    // keep or passivate; if empty, it depends on the type

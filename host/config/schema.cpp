@@ -195,6 +195,7 @@ constexpr std::array<std::string_view, 11> partitioners = {
     "crc32-int", "fnv1a-int", "murmur2-long", "crc32-long", "fnv1a-long"};
 constexpr std::array<std::string_view, 2> id_origins = {"key", "message"};
 constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "accept"};
+constexpr std::array<std::string_view, 2> expiry_times = {"input", "clock"};
 constexpr std::array<std::string_view, 2> overflow_answers = {"hold", "drop"};
 constexpr std::array<std::string_view, 2> source_orders = {"timestamp", "arrival"};
 
@@ -836,6 +837,13 @@ constexpr std::array all_keys = {
         .problem = erase_after_problem,
         .store = to_type<&EntityType::erase_after>,
         .doc = "How long a durable entity may stay unchanged before it is erased."},
+    Key{.section = "types",
+        .name = "erase_by",
+        .literal = "\"input\"",
+        .choices = expiry_times,
+        .store = to_type<&EntityType::erase_by>,
+        .doc =
+            "Whether expiry waits for the input that may still reach an entity, or follows the clock alone."},
     type_integer<&EntityType::latency_ms>(
         "latency", "", 0, latency_ms_max,
         "ms", "Replaces node.latency for the type's commits, and for the fetches of its sources."),

@@ -147,6 +147,7 @@ Result<engine::TypePolicy> read_policy(const config::EntityType& from, const mod
   if (from.erase_after != "never") {
     SHOAL_TRY(unchanged, config::read_duration(from.erase_after, config::erase_after_max));
     policy.erase_after = unchanged;
+    policy.erases_by_clock = from.erase_by == "clock";
   }
   policy.eviction = from.eviction == "lru" ? engine::EvictionPolicy::lru : engine::EvictionPolicy::tinylfu;
   if (!from.stop_message.empty()) {

@@ -65,6 +65,7 @@ struct TypePolicy {
   std::optional<std::chrono::milliseconds> passivate_after;
   // A durable entity is erased after this long without a change. With nullopt, entities never expire.
   std::optional<std::chrono::milliseconds> erase_after{};
+  bool erases_by_clock = false;  // expiry does not wait for a backlog
   // The limit of active entities per shard, or nullopt for no limit.
   std::optional<std::uint32_t> active_max;
   EvictionPolicy eviction = EvictionPolicy::tinylfu;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <mutex>
 
+#include "cluster/version.hpp"
 #include "host/api/issue_text.hpp"
+#include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/expiry/input_horizon.hpp"
 #include "host/features/expiry/lane/expiry_run.hpp"
@@ -58,24 +60,28 @@ class HorizonMonitor {
     if (round_ != nullptr || now < began_ + input_report_interval) return;
     began_ = now;
     const auto config = host_.config.get();
-    if (std::ranges::any_of(config->types, [this](const config::EntityType& type) {
-          return type.erase_after != "never" && host_.types.find(type.name) != nullptr;
-        })) {
-      if (needed_since_ms_ == 0) needed_since_ms_ = process::unix_ms();
-      return begin_round();
+    std::map<std::string, Expiring> former = std::exchange(expiring_, {});
+    for (const config::EntityType& type : config->types) {
+      if (type.erase_after == "never" || type.erase_by == "clock" || host_.types.find(type.name) == nullptr)
+        continue;
+      expiring_[type.name] = std::move(former[type.name]);
     }
-    needed_since_ms_ = 0;
+    if (!expiring_.empty()) return begin_round();
     const std::lock_guard lock(mutex_);
-    delay_.clear();
+    delays_.clear();
   }
 
   // [any-thread]
   void add_warning(HostHealth::Issues& issues) const {
     const std::lock_guard lock(mutex_);
-    if (!delay_.empty()) issues.push_back({.code = "expiry_delayed", .cause = delay_});
+    issues.insert(issues.end(), delays_.begin(), delays_.end());
   }
 
  private:
+  struct Expiring {
+    InputHorizon horizon{};
+    std::int64_t since_ms = process::unix_ms();
+  };
   struct Round {
     void add(const engine::InputReport& part) {
       const std::lock_guard lock(mutex);
@@ -116,22 +122,53 @@ class HorizonMonitor {
       return std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch()).count();
     };
     const auto config = host_.config.get();
-    horizon_.add(round->report, types_with_backlogs(*config), {ms_of(began_), ms_of(now)});
-    host_.lanes.on_each_lane([unix_ms = horizon_.unix_ms()](engine::Lane& lane) {
-      lane.part<engine::ExpiryRun>().set_horizon(unix_ms);
-    });
-    const std::int64_t delay_ms = process::unix_ms() - std::max(horizon_.unix_ms(), needed_since_ms_);
-    delay_ = delay_ms < expiry_delay_usual_ms + config->node.progress_warning_ms ? "" : horizon_.obstacle();
+    learn_senders(*config, round->report);
+    delays_.clear();
+    for (auto& [name, expiring] : expiring_) {
+      const std::set<std::string> apart = senders_apart_from(name, senders_);
+      std::set<std::string> awaited = types_with_backlogs(*config);
+      std::erase_if(awaited, [&](const std::string& type) { return apart.contains(type); });
+      InputHorizon& horizon = expiring.horizon;
+      horizon.add(without_types(round->report, apart), awaited, {ms_of(began_), ms_of(now)});
+      host_.lanes.on_each_lane([type = journal::type_number(log_name_of(*config, name)),
+                                unix_ms = horizon.unix_ms()](engine::Lane& lane) {
+        lane.part<engine::ExpiryRun>().set_horizon(type, unix_ms);
+      });
+      const std::int64_t delay_ms = process::unix_ms() - std::max(horizon.unix_ms(), expiring.since_ms);
+      if (delay_ms >= expiry_delay_usual_ms + config->node.progress_warning_ms && !horizon.obstacle().empty())
+        delays_.push_back({.code = "expiry_delayed", .cause = horizon.obstacle(), .type = name});
+    }
+  }
+
+  // A sender is known once all its shards have reported, and stays so while some are closed. Only the logs of
+  // cluster version 3 keep the receivers.
+  void learn_senders(const config::Config& config, const engine::InputReport& report) {
+    if (cluster::active_version() < 3) return;
+    const auto number_of = [&](const std::string& type) {
+      return journal::type_number(log_name_of(config, type)).value;
+    };
+    for (const auto& [name, type] : report.types) {
+      if (durability_of(config, name) == config::Durability::none ||
+          !(type.is_complete() || senders_.contains(name)))
+        continue;
+      KnownSender& sender = senders_.try_emplace(name, KnownSender{number_of(name)}).first->second;
+      sender.receivers.insert(type.receivers.begin(), type.receivers.end());
+    }
+    for (const config::EntityType& type : config.types) {
+      for (const std::string& upstream : type.upstream) {
+        if (senders_.contains(upstream)) senders_[upstream].receivers.insert(number_of(type.name));
+      }
+    }
   }
 
   HostParts& host_;
   OtherMembers* others_ = nullptr;
-  InputHorizon horizon_;
+  std::map<std::string, Expiring> expiring_;  // the types of this host that wait for their input, by name
+  KnownSenders senders_;
   std::shared_ptr<Round> round_;  // null between two rounds
   Clock::time_point began_;
-  std::int64_t needed_since_ms_ = 0;
-  mutable std::mutex mutex_;  // guards `delay_`
-  std::string delay_;
+  mutable std::mutex mutex_;  // guards `delays_`
+  HostHealth::Issues delays_;
 };
 
 }  // namespace

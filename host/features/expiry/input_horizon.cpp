@@ -22,6 +22,11 @@ std::string encode_input_report(const engine::InputReport& report) {
     for (const std::uint32_t shard : type.open_shards) text += fmt::format(" {}", shard);
     text += '\n';
   }
+  for (const auto& [name, type] : report.types) {
+    text += fmt::format("> {} {}", name, type.tell_age_ms);
+    for (const std::uint32_t receiver : type.receivers) text += fmt::format(" {}", receiver);
+    text += '\n';
+  }
   return text;
 }
 
@@ -32,6 +37,12 @@ engine::InputReport decode_input_report(const std::string& text) {
   for (std::string line; std::getline(lines >> std::ws, line);) {
     std::istringstream fields(line);
     std::string name;
+    if (line.starts_with('>')) {
+      const auto known = fields.ignore() >> name ? report.types.find(name) : report.types.end();
+      if (known == report.types.end() || !(fields >> known->second.tell_age_ms)) break;
+      for (std::uint32_t receiver = 0; fields >> receiver;) known->second.receivers.insert(receiver);
+      continue;
+    }
     engine::InputReport::OfType type;
     if (!(fields >> name >> type.shard_count >> type.finished_until_ms) || type.finished_until_ms < 0) break;
     for (std::uint32_t shard = 0; fields >> shard && shard < type.shard_count;)
@@ -41,10 +52,33 @@ engine::InputReport decode_input_report(const std::string& text) {
   return report;
 }
 
+std::set<std::string> senders_apart_from(const std::string& type, const KnownSenders& senders) {
+  KnownSenders apart = senders;
+  apart.erase(type);
+  for (std::size_t removed = 1; removed > 0;) {
+    std::set<std::uint32_t> numbers;
+    for (const auto& [name, sender] : apart) numbers.insert(sender.number);
+    removed = std::erase_if(
+        apart, [&](const auto& sender) { return !std::ranges::includes(numbers, sender.second.receivers); });
+  }
+  std::set<std::string> names;
+  for (const auto& [name, sender] : apart) names.insert(name);
+  return names;
+}
+
+engine::InputReport without_types(engine::InputReport report, const std::set<std::string>& types) {
+  if (types.empty()) return report;
+  std::erase_if(report.types, [&](const auto& type) { return types.contains(type.first); });
+  report.tell_age_ms = 0;
+  for (const auto& [name, type] : report.types)
+    report.tell_age_ms = std::max(report.tell_age_ms, type.tell_age_ms);
+  return report;
+}
+
 void InputHorizon::add(const engine::InputReport& report, const std::set<std::string>& types, Period period) {
   for (const std::string& name : types) {
     const auto type = report.types.find(name);
-    if (type != report.types.end() && type->second.open_shards.size() == type->second.shard_count) continue;
+    if (type != report.types.end() && type->second.is_complete()) continue;
     obstacle_ = fmt::format("not all shards of type {} are open on a reachable host of this release", name);
     return;
   }

@@ -1,9 +1,10 @@
 #pragma once
-// InputHorizon finds a Unix time before which all input of the application has run, including the tells that
+// InputHorizon finds a Unix time before which all input of some types has run, including the tells that
 // it has caused (see README.md). It does no I/O, and is not thread-safe.
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,6 +16,19 @@ namespace shoal::control {
 // host/http/WIRE.md specifies the text. Decoding ignores everything from the first malformed line on.
 std::string encode_input_report(const engine::InputReport& report);
 engine::InputReport decode_input_report(const std::string& text);
+
+// The numbers of the types to which each durable type has ever sent a message, by the sender's name.
+struct KnownSender {
+  std::uint32_t number = 0;
+  std::set<std::uint32_t> receivers{};
+};
+using KnownSenders = std::map<std::string, KnownSender>;
+
+// Returns the senders whose input cannot lead to a message to `type`. A receiver that is not among `senders`
+// may pass a message on to any type.
+std::set<std::string> senders_apart_from(const std::string& type, const KnownSenders& senders);
+// Returns the report of all other types.
+engine::InputReport without_types(engine::InputReport report, const std::set<std::string>& types);
 
 class InputHorizon {
  public:

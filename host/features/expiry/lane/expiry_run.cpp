@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <set>
+#include <string>
+
+#include "shoal/base/numbers.hpp"
 
 namespace shoal::engine {
 
@@ -36,6 +39,20 @@ std::int64_t partition_finished_until_ms(const SourceReader& reader, LanePartiti
   return partition.input_time().advance_ms(is_idle ? partition.position() : partition.ledger().committable());
 }
 
+// The counters begin anew with each host, so only the logs know of a receiver while its sender is paused.
+void add_receivers(const LaneType& type, const Shard& shard, std::set<std::uint32_t>& receivers) {
+  Annotations& annotations = shard.journal()->annotations();
+  const auto note = [&](std::uint32_t receiver, std::uint64_t) {
+    annotations.set({Annotations::Kind::receiver, std::to_string(receiver), 1});
+  };
+  type.memory->edges().messages.for_each(note);
+  for (const auto& [target, window] : shard.tells().windows().all()) {
+    if (!window.forwards()) note(journal::type_number(window.type).value, 0);
+  }
+  for (const auto& [name, value] : annotations.of(Annotations::Kind::receiver))
+    receivers.insert(parse_number<std::uint32_t>(name).value_or(0));
+}
+
 }  // namespace
 
 void ExpiryRun::tick() {
@@ -52,11 +69,15 @@ void ExpiryRun::plan(const LaneType& type) {
   const std::int64_t wall_ns = steady_ns + ctx_.wall_clock_ahead_ns;
   ExpiryClock& clock = clocks_.try_emplace(type.name->number, erase_after).first->second;
   const std::int64_t now_ms = clock.read_ns(steady_ns, wall_ns) / ns_per_ms;
+  const std::int64_t horizon_ms =
+      horizons_ms_.try_emplace(type.name->number, ctx_.options.input_horizon_ms).first->second;
   type.for_each_shard([&](const Shard& shard) {
     if (!shard.is_open()) return;
     LastChanges& changes = *shard.journal()->last_changes();
     changes.set_time(wall_ns / ns_per_ms);
-    const std::int64_t done_ms = std::min(horizon_ms_, finished_until_ms(type, shard, now_ms));
+    const std::int64_t done_ms = type.plan.policy.erases_by_clock
+                                     ? now_ms
+                                     : std::min(horizon_ms, finished_until_ms(type, shard, now_ms));
     const std::size_t count = std::max(changes.size() / ticks_a_sweep, examined_a_tick_min);
     if (changes.size() > 0)
       jobs_.push_back({shard.type_number(), shard.id(), {done_ms - erase_after.count(), count}});
@@ -95,8 +116,10 @@ InputReport ExpiryRun::report() const {
       of_type.open_shards.insert(shard.id().value);
       of_type.finished_until_ms = std::min(of_type.finished_until_ms, finished_until_ms(type, shard, now_ms));
       const std::int64_t age_ns = steady_ns - shard.tells().windows().drained_until_ns(steady_ns);
-      report.tell_age_ms = std::max(report.tell_age_ms, age_ns / ns_per_ms);
+      of_type.tell_age_ms = std::max(of_type.tell_age_ms, age_ns / ns_per_ms);
+      if (shard.is_durable()) add_receivers(type, shard, of_type.receivers);
     });
+    report.tell_age_ms = std::max(report.tell_age_ms, of_type.tell_age_ms);
   }
   return report;
 }

@@ -21,12 +21,12 @@ namespace shoal::engine {
 class ExpiryRun : public LanePart {
  public:
   ExpiryRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
-      : ctx_(ctx), outflow_(outflow), sources_(sources), horizon_ms_(ctx.options.input_horizon_ms) {}
+      : ctx_(ctx), outflow_(outflow), sources_(sources) {}
 
-  // Describes the backlog of all types on this lane.
+  // Describes the backlog of all types on this lane, and notes their receivers in their shards' logs.
   InputReport report() const;
-  // Sets the Unix time before which all input of the application has run.
-  void set_horizon(std::int64_t unix_ms) { horizon_ms_ = unix_ms; }
+  // Sets the Unix time before which all input that can reach the type has run.
+  void set_horizon(TypeNumber type, std::int64_t unix_ms) { horizons_ms_[type] = unix_ms; }
   void tick() override;
   // Takes one step in each shard that has work. Returns false if it has done nothing.
   bool run(LaneLoad) override { return !jobs_.empty() && run_jobs(); }
@@ -49,7 +49,7 @@ class ExpiryRun : public LanePart {
   LaneContext& ctx_;
   Outflow& outflow_;
   const LaneSources& sources_;
-  std::int64_t horizon_ms_;
+  std::map<TypeNumber, std::int64_t> horizons_ms_;
   std::map<TypeNumber, ExpiryClock> clocks_;
   std::vector<Job> jobs_;  // at most one for each shard
 };

@@ -15,6 +15,11 @@ struct InputReport {
     std::set<std::uint32_t> open_shards{};
     // These shards have finished the Kafka records and the reminders from before this Unix time.
     std::int64_t finished_until_ms = INT64_MAX;
+    std::int64_t tell_age_ms = 0;  // see below
+    // The numbers of the types to which a durable type has ever sent a message, as far as its logs know.
+    std::set<std::uint32_t> receivers{};
+
+    bool is_complete() const { return open_shards.size() == shard_count; }
   };
 
   void merge(const InputReport& other) {
@@ -24,6 +29,8 @@ struct InputReport {
       to.shard_count = std::max(to.shard_count, from.shard_count);
       to.open_shards.insert(from.open_shards.begin(), from.open_shards.end());
       to.finished_until_ms = std::min(to.finished_until_ms, from.finished_until_ms);
+      to.tell_age_ms = std::max(to.tell_age_ms, from.tell_age_ms);
+      to.receivers.insert(from.receivers.begin(), from.receivers.end());
     }
   }
 
