@@ -32,7 +32,10 @@ const Build& this_build() {
   static const Build build{SHOAL_VERSION,
                            supported_version_min,
                            supported_version_max,
-                           {{"types.latency", 2}, {"types.dead_letter_overflow", 2}, {"types.erase_by", 3}}};
+                           {{"types.latency", 2},
+                            {"types.dead_letter_overflow", 2},
+                            {"types.erase_by", 3},
+                            {"sources.idle_partitions", 3}}};
   return build;
 }
 

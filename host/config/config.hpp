@@ -282,6 +282,12 @@ enum class LateRecords : std::uint8_t {
   run,     // run it as an untimed turn
 };
 
+// What the watermark of an idle partition follows.
+enum class IdlePartitions : std::uint8_t {
+  clock,
+  exclude,  // the other input of its type, which therefore does not wait for it
+};
+
 // How a source derives the watermarks of its partitions.
 struct SourceTime {
   bool operator==(const SourceTime&) const = default;
@@ -289,9 +295,10 @@ struct SourceTime {
 
   RecordTime kind = RecordTime::none;
   std::int64_t lateness_ms = 0;  // a partition's watermark is its greatest time so far, less this
-  // After this much silence, the watermark of a fully read partition follows the clock; nullopt means never.
+  // After this much silence, a fully read partition is idle; nullopt means never.
   std::optional<std::int64_t> idle_after_ms{};
   LateRecords late_records = LateRecords::refuse;
+  IdlePartitions idle_partitions = IdlePartitions::clock;
 };
 
 struct Source {

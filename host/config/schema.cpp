@@ -189,6 +189,7 @@ constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "conti
 constexpr std::array<std::string_view, 3> misplaced_records_answers = {"forward", "hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
 constexpr std::array<std::string_view, 2> record_times = {"timestamp", "message"};
+constexpr std::array<std::string_view, 2> idle_rules = {"clock", "exclude"};
 constexpr std::array<std::string_view, 2> late_records_answers = {"refuse", "run"};
 constexpr std::array<std::string_view, 11> partitioners = {
     "auto",      "murmur2",   "crc32",        "fnv1a",      "number",    "murmur2-int",
@@ -1141,6 +1142,13 @@ constexpr std::array all_keys = {
         .problem = idle_after_problem,
         .store = store_idle_after,
         .doc = "How long a silent partition holds back the watermark; required with time."},
+    Key{.section = "sources",
+        .name = "idle_partitions",
+        .literal = "\"clock\"",
+        .choices = idle_rules,
+        .store = store_in<&Target::source, &Source::time, &SourceTime::idle_partitions>,
+        .doc = "Whether an idle partition's watermark follows the clock, or only the other partitions "
+               "advance it."},
     Key{.section = "sources",
         .name = "late_records",
         .literal = "\"refuse\"",

@@ -63,7 +63,7 @@ std::uint32_t PartitionTime::count_tick(std::int64_t pipeline_ms) {
   return stalled_ticks_;
 }
 
-void PartitionTime::advance_if_idle(std::optional<Offset> finished) {
+void PartitionTime::advance_if_idle(std::optional<Offset> finished, std::int64_t lead_ms) {
   if (!rules_.idle_after_ms) return;
   const std::int64_t idle_after_ms = *rules_.idle_after_ms;
   // The time is read first, so the end is at least as recent.
@@ -71,6 +71,11 @@ void PartitionTime::advance_if_idle(std::optional<Offset> finished) {
   const Offset end{finished ? counters_.probed_uncommitted_end.load() : unknown_offset};
   const bool is_idle = idle_.is_idle_at({probed_ms, end}, idle_after_ms) && finished == end;
   counters_.is_idle = is_idle;
+  if (rules_.idle_partitions == config::IdlePartitions::exclude) {
+    const std::int64_t followed_ms = lead_.follow(probed_ms, lead_ms, idle_after_ms);
+    if (is_idle && followed_ms >= 0) watermark_->raise(end, followed_ms);
+    return;
+  }
   const std::int64_t idle_ms = probed_ms - idle_after_ms - rules_.lateness_ms;
   const std::int64_t step_ms =
       std::clamp<std::int64_t>(idle_after_ms / idle_steps_per_timeout, 1, idle_step_ms_max);

@@ -33,8 +33,8 @@ class PartitionTime {
   // record waiting for a long time. Requires: all records below `position` have been observed.
   void anticipate(Offset position, std::int64_t timestamp_ms, const Now& now) const;
   // Follows the latest probe. `finished` is the offset below which all records have finished, or nullopt
-  // while the partition must hold its watermark.
-  void advance_if_idle(std::optional<Offset> finished);
+  // while the partition must hold its watermark. `lead_ms` is the newest watermark of the type's input.
+  void advance_if_idle(std::optional<Offset> finished, std::int64_t lead_ms = -1);
 
   PartitionWatermark& watermark() const { return *watermark_; }
   const AlignmentWindow& alignment() const { return alignment_; }
@@ -47,6 +47,7 @@ class PartitionTime {
   PartitionCounters& counters_;
   AlignmentWindow alignment_;
   IdleWatch idle_;
+  LeadWatch lead_;
   std::int64_t pipeline_ms_ = -1;
   std::uint32_t stalled_ticks_ = 0;
 };

@@ -92,7 +92,11 @@ HoldFinding partition_hold(const PartitionEvidence& partition) {
   }
   if (partition.lag_records > 0 && (partition.quiet_ms > 0 || partition.lag_ms >= backlog_ms_min))
     return backlog_hold(partition);
-  if (partition.is_idle) return {HoldState::normal, "which is idle, and follows the clock"};
+  if (partition.is_idle) {
+    const bool follows_clock = partition.rules.idle_partitions == config::IdlePartitions::clock;
+    return {HoldState::normal, follows_clock ? "which is idle, and follows the clock"
+                                             : "which is idle, and follows the other partitions"};
+  }
   return partition.is_receiving ? receiving_hold(partition) : silent_hold(partition);
 }
 

@@ -57,11 +57,33 @@ void exempt_from_alignment(const LaneSources& sources, LanePartition& partition,
                             : gated_until_ms(shard, board, is_stalled ? INT64_MAX : pipeline_ms));
 }
 
-void advance_without_records(SourceReader& reader, const LanePartition& partition, std::int64_t wall_ms) {
+// Returns the newest watermark among the partitions of the shard's type, and its upstream types. The board
+// has only the least of each shard's partitions, so the shard's own are added.
+std::int64_t lead_watermark_ms(const LaneContext& ctx, const LaneSources& sources, const Shard& shard,
+                               const WatermarkBoard::Table& board) {
+  const std::vector<TypeNumber>& upstream = ctx.shards.find(shard.type_number())->plan.policy.upstream;
+  std::int64_t lead_ms = no_watermark;
+  for (const auto& [type, shards] : board) {
+    const bool is_own = type == shard.type_number();
+    if (!is_own && std::ranges::count(upstream, type) == 0) continue;
+    for (const Watermarks& known : shards) {
+      if (known.epoch == shard.journal()->watermarks().epoch())
+        lead_ms = std::max(lead_ms, is_own ? known.partitions_ms : known.output_ms);
+    }
+  }
+  sources.for_each_partition(shard, [&](const SourceReader&, const LanePartition& partition) {
+    lead_ms = std::max(lead_ms, partition.watermark_ms());
+  });
+  return lead_ms;
+}
+
+void advance_without_records(SourceReader& reader, const LanePartition& partition, std::int64_t wall_ms,
+                             std::int64_t lead_ms) {
   const bool is_read = partition.is_assigned() &&
                        !reader.blockers(partition).has_any(
                            {Blocker::source_paused, Blocker::partition_failed, Blocker::partition_leaving});
-  partition.time()->advance_if_idle(is_read ? std::optional(partition.ledger().committable()) : std::nullopt);
+  partition.time()->advance_if_idle(is_read ? std::optional(partition.ledger().committable()) : std::nullopt,
+                                    lead_ms);
   if (!is_read || partition.join() != LanePartition::Join::yielding || partition.proof() ||
       reader.has_batch_out())
     return;
@@ -71,12 +93,16 @@ void advance_without_records(SourceReader& reader, const LanePartition& partitio
 
 }  // namespace
 
-void tick_partition_times(const LaneSources& sources, const WatermarkBoard::Table& board,
-                          std::int64_t wall_ms) {
+void tick_partition_times(const LaneContext& ctx, const LaneSources& sources,
+                          const WatermarkBoard::Table& board) {
+  const std::int64_t wall_ms = ctx.options.clock.wall_ns() / ns_per_ms;
   for (const auto& reader : sources.readers()) {
     for (const auto& partition : reader->partitions()) {
       if (partition->time() == nullptr || !partition->shard().is_open()) continue;
-      advance_without_records(*reader, *partition, wall_ms);
+      const bool follows_others = reader->plan().time.idle_partitions == config::IdlePartitions::exclude;
+      advance_without_records(
+          *reader, *partition, wall_ms,
+          follows_others ? lead_watermark_ms(ctx, sources, partition->shard(), board) : no_watermark);
       exempt_from_alignment(sources, *partition, board);
       partition->counters().watermark_ms = partition->watermark_ms();
       partition->counters().read_watermark_ms = partition->time()->watermark().newest_ms();

@@ -10,7 +10,7 @@ namespace shoal::engine {
 
 // Advances the watermarks of idle partitions, exempts records from alignment where it would cause a deadlock,
 // and publishes the counters. Call it at each tick.
-void tick_partition_times(const LaneSources& sources, const WatermarkBoard::Table& board,
-                          std::int64_t wall_ms);
+void tick_partition_times(const LaneContext& ctx, const LaneSources& sources,
+                          const WatermarkBoard::Table& board);
 
 }  // namespace shoal::engine

@@ -348,7 +348,7 @@ void WatermarkRun::tick() {
   const auto is_timed = [](const LaneType& type) { return type.plan.policy.is_timed; };
   const bool was_on = std::exchange(is_on_, std::ranges::any_of(ctx_.shards.types(), is_timed));
   if (!is_on_ && !was_on) return;
-  tick_partition_times(sources_, table_, ctx_.options.clock.wall_ns() / ns_per_ms);
+  tick_partition_times(ctx_, sources_, table_);
   is_stale_ = true;
   const bool repeats = is_repeat_due();
   if (repeats) unpublished_.clear();
