@@ -419,7 +419,8 @@ void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<Healt
     found.push_back({Kind::minority, fmt::format("this host does not reach a majority of the members: {}",
                                                  arbiter_->blocker())});
   } else if (lease && has_rival && now_ms - election_.announced_ms() >= config_.silence_ms) {
-    found.push_back({Kind::minority,
+    // Usually the journal is down for all, and the other members have crashed. So this host stays ready.
+    found.push_back({Kind::no_coordinator,
                      fmt::format("members are unreachable, and may have taken over this host's shards: {}",
                                  arbiter_->blocker())});
   } else if (!lease && !member_list_.would_survive()) {

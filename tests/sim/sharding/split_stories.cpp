@@ -125,8 +125,9 @@ Outcome nobody_reaches_the_journal_in_a_split(std::uint64_t seed, ShardingBug bu
   site.hosts.expect(site.hosts.counts().opens == 0, "no shard moves");
   for (std::size_t node = 0; node < 3; ++node) {
     const auto issues = site.hosts.sharding(node).issues(site.world.clock_ms(node));
-    site.hosts.expect(!issues.empty() && issues.front().kind == sharding::HealthIssue::Kind::minority,
-                      "each host knows that it may have lost");
+    using enum sharding::HealthIssue::Kind;
+    site.hosts.expect(!issues.empty() && issues.front().kind == (node == 0 ? minority : no_coordinator),
+                      "each host knows that it may have lost, but only the minority is unready");
   }
   site.repair({0, 1, 2});
   site.expect_takeover({1, 2}, 6'000, 15'000);
