@@ -2,14 +2,11 @@
 
 #include <fmt/core.h>
 
-#include "host/engine/partitions/topic_proof.hpp"
-
 namespace shoal::sources {
 
 namespace {
 
-std::string how_to_correct(const config::Source& source, bool is_durable) {
-  if (is_durable) return std::string(engine::other_topic_step);
+std::string how_to_correct(const config::Source& source) {
   if (source.offsets == config::OffsetStorage::module) {
     return fmt::format("stop the host, correct the offset that module {} stores, and restart the host",
                        source.offsets_module);
@@ -22,13 +19,32 @@ std::string how_to_correct(const config::Source& source, bool is_durable) {
 
 }  // namespace
 
+std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets) {
+  std::string options;
+  for (const auto& [partition, offset] : targets)
+    options += fmt::format("--to {}={} ", partition, offset.value);
+  return fmt::format(
+      "to keep the states and continue with the first new record, run 'shoal source pause {0}', 'shoal "
+      "source "
+      "seek {0} {1}--yes' and 'shoal source resume {0}'",
+      source, options);
+}
+
+std::string reset_step(const std::string& source) {
+  return fmt::format(
+      "if the topic has the old records again, restore it as it was and restart the host, or erase the "
+      "states "
+      "with 'shoal source seek {} --to earliest --reset-state' instead",
+      source);
+}
+
 OffsetVerdict judge_offset(Offset next, kafka::Watermarks log, const config::Source& source,
                            bool is_durable) {
   OffsetVerdict verdict;
   if (next > log.high) {
-    verdict.reason = fmt::format(
-        "the next offset {} is beyond the end offset {}: the topic was truncated or recreated; {}",
-        next.value, log.high.value, how_to_correct(source, is_durable));
+    verdict.reason =
+        fmt::format("the next offset {} is beyond the end offset {}: the topic was truncated or recreated{}",
+                    next.value, log.high.value, is_durable ? "" : "; " + how_to_correct(source));
     return verdict;
   }
   verdict.at = next < log.low ? log.low : next;

@@ -17,7 +17,8 @@ void PartitionIssues::report(engine::PartitionEvent event) {
     return;
   }
   reasons_[name] = event.reason;
-  if (event.kind != Kind::stopped && event.kind != Kind::blocked) questions_.push_back(std::move(event));
+  if ((event.kind != Kind::stopped && event.kind != Kind::blocked) || event.missing_ms)
+    questions_.push_back(std::move(event));
 }
 
 void PartitionIssues::forget(const engine::PartitionEvent& left) {

@@ -58,7 +58,8 @@ struct Source {
     std::vector<LogIdentity> logs;  // detect a recreated topic
     std::vector<LogIdentity> ends;  // detect the loss of records that had been consumed at the last check
     std::set<std::string> gone;     // the topics that were missing at the last check
-    bool is_broken = false;  // a topic was recreated or truncated, so the source is held until a restart
+    // The partitions that were recreated or truncated. The source is held until all have had a seek.
+    std::set<std::string> broken;
   };
 
   // `settings` is a source of `of_config`. `run` is this host's CommitNote::run.
@@ -109,6 +110,8 @@ struct Source {
   // --- The lanes write these members too, so every access needs the mutex.
   mutable std::mutex mutex;
   PartitionIssues issues;
+  std::set<std::string>
+      sought;  // the partitions that an operator has moved since the last check of the topics
   std::map<std::string, engine::PartitionEvent> awaiting_start;  // partitions without a start offset, by name
 
   // --- Only the [sources] thread writes these members, under the mutex. Other threads read them under it.

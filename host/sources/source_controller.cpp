@@ -149,8 +149,11 @@ std::vector<engine::PartitionPlan> SourceController::plans_of(engine::SourceInde
 }
 
 void SourceController::forget_issues(engine::SourceIndex source, const kafka::TopicPartition& partition) {
-  if (const auto found = list_.find(source))
-    found->forget({engine::PartitionEvent::Kind::left, source, partition.topic, partition.partition, {}, ""});
+  const auto found = list_.find(source);
+  if (!found) return;
+  found->forget({engine::PartitionEvent::Kind::left, source, partition.topic, partition.partition, {}, ""});
+  const std::lock_guard lock(found->mutex);
+  found->sought.insert(name_of(partition.topic, partition.partition));
 }
 
 void SourceController::release_offsets() {

@@ -17,14 +17,28 @@ bool is_read_of(const engine::PartitionPlan& plan, const std::string& topic) {
   return plan.topic == topic && plan.is_read_here();
 }
 
-// A restart alone does not do, because the journal still has the offsets of the old records.
-std::string durable_restart_step(const config::Source& source) {
-  return fmt::format(
-      "restore the old topic and restart the host; or, to start over with empty states, restart the host and "
-      "then run "
-      "'shoal source pause {0}', 'shoal source seek {0} --to earliest --reset-state' and 'shoal source "
-      "resume {0}'",
-      source.name);
+// What is known of a partition's records does not hold after a seek. Requires: the source's mutex is locked.
+void forget_sought(Source& source) {
+  const std::set<std::string> sought = std::exchange(source.sought, {});
+  for (std::size_t i = 0; i < source.partitions.size() && !sought.empty(); ++i) {
+    const engine::PartitionPlan& plan = source.partitions[i];
+    const std::string name = name_of(plan.topic, plan.partition);
+    if (!sought.contains(name)) continue;
+    source.history.logs[i] = source.history.ends[i] = LogIdentity();
+    if (source.history.broken.erase(name) > 0) source.history.gone.erase(plan.topic);
+  }
+}
+
+// A durable type's journal has the offsets of the old records, so a restart does not help it.
+std::string step_after_loss(const Source& source, const std::map<std::size_t, Offset>& starts) {
+  const config::Source& config = *source.config;
+  if (!source.is_durable() && config.offsets == config::OffsetStorage::module)
+    return fmt::format("stop the host, correct the offsets that module {} stores, and restart the host",
+                       config.offsets_module);
+  std::map<std::string, Offset> targets;
+  for (const auto& [index, start] : starts)
+    targets[name_of(source.partitions[index].topic, source.partitions[index].partition)] = start;
+  return seek_step(config.name, targets);
 }
 
 }  // namespace
@@ -49,6 +63,7 @@ std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCou
 std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
   {
     const std::lock_guard lock(source.mutex);
+    forget_sought(source);
     for (const engine::PartitionEvent& question : source.issues.questions()) {
       if (question.kind == engine::PartitionEvent::Kind::topic_gone)
         source.history.gone.insert(question.topic);
@@ -60,9 +75,9 @@ std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
     return std::nullopt;
   const std::string reason = why_hold(source, counts_now);
   const bool fits = reason.empty();
-  if (source.history.is_broken || (fits && !check_topics(source))) return std::nullopt;
+  if (!source.history.broken.empty() || (fits && !check_topics(source))) return std::nullopt;
   if (fits) answer_questions(source);
-  if (source.history.is_broken) return std::nullopt;
+  if (!source.history.broken.empty()) return std::nullopt;
   if (fits && source.state == Source::State::running) return counts_now.value();
   if (fits == (source.state == Source::State::running)) return std::nullopt;
   if (!fits) ctx_.lanes->hold_source(source.index);
@@ -175,15 +190,28 @@ void TopicWatch::hold_recreated_topic(Source& source, const std::string& topic) 
     if (!marks) return;
     lows[i] = marks.value().low;
   }
-  hold_until_restart(
+  hold_until_seek(
       source, topic, lows,
       fmt::format("topic {} was deleted and recreated while it was being read, so its offsets now refer to "
-                  "other records: {}",
-                  topic,
-                  source.is_durable() ? durable_restart_step(*source.config)
-                  : source.config->offsets == config::OffsetStorage::none
-                      ? "restart the host to read the new topic from the source's configured start"
-                      : "restart the host to read the new topic from its beginning"));
+                  "other records: {}; {}",
+                  topic, step_after_loss(source, lows),
+                  source.is_durable() ? reset_step(source.config->name)
+                                      : "or restart the host, which loses the states"));
+}
+
+// Returns the offset of the first record that is newer than `last_ms`, or else the partition's end. The
+// result is at most `next`.
+std::optional<Offset> TopicWatch::first_new(const std::string& topic, Partition partition,
+                                            std::int64_t last_ms, Offset next) const {
+  // The end is requested first, since a record may arrive between the two requests.
+  const auto marks = ctx_.topics->watermarks(topic, partition, request_timeout);
+  if (!marks) return std::nullopt;
+  const Offset end = std::min(marks.value().high, next);
+  if (last_ms < 0) return end;
+  const std::vector<kafka::PartitionTime> times{{partition, last_ms + 1}};
+  const auto firsts = ctx_.topics->first_since(topic, times, request_timeout);
+  if (!firsts) return std::nullopt;
+  return std::min(firsts.value().front().value_or(end), end);
 }
 
 // Handles a topic in which some partitions were truncated below the consumed position, and may already have
@@ -196,30 +224,28 @@ void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
     if (!is_read_of(plan, topic) || lost.contains(i)) continue;
     const auto marks = ctx_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return;
-    if (marks.value().high < Offset{plan.counters->position}) lost[i] = marks.value().high;
+    const Offset next{plan.counters->position};
+    if (marks.value().high >= next) continue;
+    const auto first = first_new(topic, plan.partition, plan.counters->last_timestamp, next);
+    if (!first) return;
+    lost[i] = *first;
   }
   if (lost.empty()) return;
   const auto& [first, end] = *lost.begin();
-  const bool is_durable = source.is_durable();
-  hold_until_restart(
+  hold_until_seek(
       source, topic, lost,
       fmt::format("{}{} lost records that were already read, from offset {} on: a broker crashed, or an "
                   "out-of-sync replica became the leader; {}",
                   name_of(topic, source.partitions[first].partition),
                   lost.size() == 1 ? "" : fmt::format(" and {} more partitions", lost.size() - 1), end.value,
-                  is_durable ? durable_restart_step(*source.config)
-                  : source.config->offsets == config::OffsetStorage::none
-                      ? "restart the host to read from the source's configured start"
-                      : "restart the host to resume at that offset"));
+                  step_after_loss(source, lost)));
 }
 
-// `starts` has the offset at which the group resumes, by partition. In-flight offsets, offset tracking and
-// entities all refer to the old contents of the topic, and only a restart resets them together.
-void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
-                                    const std::map<std::size_t, Offset>& starts, std::string reason) const {
-  source.history.is_broken = true;
+// `starts` has the offset at which the group resumes, by partition.
+void TopicWatch::hold_until_seek(Source& source, const std::string& topic,
+                                 const std::map<std::size_t, Offset>& starts, std::string reason) const {
   {
-    // The partitions' issues are dropped, because their advice would distract from the restart that fixes all
+    // The partitions' issues are dropped, because their advice would distract from the seek that fixes all
     // of them.
     const std::lock_guard lock(source.mutex);
     source.issues.forget_topic(topic);
@@ -227,6 +253,7 @@ void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
   ctx_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
     const engine::PartitionPlan& plan = source.partitions[index];
+    source.history.broken.insert(name_of(topic, plan.partition));
     source.send_to_reader(plan,
                           [topic, partition = plan.partition, at = start](engine::SourceReader& reader) {
                             reader.reset_topic(topic, partition, at);
@@ -259,6 +286,8 @@ bool TopicWatch::was_read(const Source& source, const std::string& topic) {
 bool TopicWatch::answer(Source& source, const engine::PartitionEvent& question) {
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
+  bool has_diverged = question.kind == engine::PartitionEvent::Kind::stopped;
+  if (has_diverged) verdict = {.at = {}, .reason = question.reason};
   if (question.kind == engine::PartitionEvent::Kind::offset_gone) {
     const auto marks = ctx_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
@@ -269,13 +298,19 @@ bool TopicWatch::answer(Source& source, const engine::PartitionEvent& question) 
       if (same == Same::unanswered) return false;
       same == Same::no ? hold_recreated_topic(source, question.topic)
                        : hold_truncated_topic(source, question.topic, {});
-      return source.history.is_broken;
+      return !source.history.broken.empty();
     }
-    const bool is_durable = source.is_durable();
-    verdict = judge_offset(question.next, marks.value(), *source.config, is_durable);
-    if (!verdict.reason.empty())
-      spdlog::error("source {}: {}: {}", source.config->name, name, verdict.reason);
+    verdict = judge_offset(question.next, marks.value(), *source.config, source.is_durable());
+    has_diverged = source.is_durable() && question.next > marks.value().high;
   }
+  if (has_diverged) {
+    const auto first =
+        first_new(question.topic, question.partition, question.missing_ms.value_or(-1), question.next);
+    if (!first) return false;
+    verdict.reason += fmt::format("; {}; {}", seek_step(source.config->name, {{name, *first}}),
+                                  reset_step(source.config->name));
+  }
+  if (!verdict.reason.empty()) spdlog::error("source {}: {}: {}", source.config->name, name, verdict.reason);
   {
     const std::lock_guard lock(source.mutex);
     if (!source.issues.is_current(question)) return true;

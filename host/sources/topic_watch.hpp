@@ -40,8 +40,10 @@ class TopicWatch {
   bool check_not_truncated(Source& source, const std::string& topic);
   void hold_recreated_topic(Source& source, const std::string& topic);
   void hold_truncated_topic(Source& source, const std::string& topic, std::map<std::size_t, Offset> lost);
-  void hold_until_restart(Source& source, const std::string& topic,
-                          const std::map<std::size_t, Offset>& starts, std::string reason) const;
+  std::optional<Offset> first_new(const std::string& topic, Partition partition, std::int64_t last_ms,
+                                  Offset next) const;
+  void hold_until_seek(Source& source, const std::string& topic, const std::map<std::size_t, Offset>& starts,
+                       std::string reason) const;
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
   bool answer(Source& source, const engine::PartitionEvent& question);

@@ -114,7 +114,9 @@ void LanePartition::restart_at(Offset at, const std::optional<RecordMark>& last)
 
 void LanePartition::prepare_seek(Offset at) {
   failure_ = Failure::none;
-  resume_from_.reset();
+  is_topic_gone_ = false;
+  resume_from_ = recreated_start_ = std::nullopt;
+  counters().last_timestamp.store(unknown_offset, std::memory_order_relaxed);
   replayed_up_to_ = at;
   floor_ = Offset{0};
   requested_ = confirmed_ = no_offset;

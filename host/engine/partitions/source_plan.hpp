@@ -118,6 +118,8 @@ struct PartitionEvent {
   std::string reason;
   std::uint64_t assignment_id = 0;  // distinguishes this assignment of the partition from earlier ones
   bool is_misplaced = false;        // the partition has stopped before a misplaced record
+  // If the partition lacks the last record that the shard's log has processed, that record's timestamp.
+  std::optional<std::int64_t> missing_ms{};
 };
 
 // The SourceController's answer to `start_wanted`.

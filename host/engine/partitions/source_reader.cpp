@@ -204,8 +204,10 @@ void SourceReader::report(LanePartition& partition, PartitionEvent::Kind kind, s
 
 void SourceReader::notify(const LanePartition& partition, PartitionEvent::Kind kind,
                           std::string reason) const {
+  const bool is_missing = partition.proof() && partition.proof_step() != ProofStep::record;
   on_issue_({kind, plan_.source, partition.plan().topic, partition.plan().partition, partition.position(),
-             std::move(reason), partition.assignment_id(), partition.misplaced() != no_offset});
+             std::move(reason), partition.assignment_id(), partition.misplaced() != no_offset,
+             is_missing ? std::optional(partition.proof()->timestamp_ms) : std::nullopt});
 }
 
 void SourceReader::resume_at(const std::string& topic, Partition number, Offset at) {
@@ -338,9 +340,9 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
         reassign(*partition);
         break;
       }
-      partition->set_proof(std::nullopt);
       report(*partition, PartitionEvent::Kind::offset_gone,
              fmt::format("offset {} is not in the topic", event.offset.value));
+      partition->set_proof(std::nullopt);
       break;
     case Kind::topic_gone:
       partition->topic_gone();

@@ -6,16 +6,10 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "host/engine/shard_tables/source_positions.hpp"
 
 namespace shoal::engine {
-
-// Advice for the operator if the topic is not the same topic that the journal knows.
-inline constexpr std::string_view other_topic_step =
-    "restore the old topic and restart the host; or, to start over with empty states, run 'shoal source "
-    "pause SOURCE', 'shoal source seek SOURCE --to earliest --reset-state' and 'shoal source resume SOURCE'";
 
 // Before a durable shard resumes, the reader verifies that the topic is still the one that the shard's log
 // was written from, by re-reading the last record that the log knows. These are the steps of that check. If
@@ -37,15 +31,15 @@ inline std::string why_other_topic(const RecordMark& known, ProofStep step, cons
     if (first.offset >= known.offset.value) return "";
     return fmt::format(
         "the record at offset {}, which the journal has processed, is missing, while the one "
-        "at offset {} exists: the topic was recreated or truncated; {}",
-        known.offset.value, first.offset, other_topic_step);
+        "at offset {} exists: the topic was recreated or truncated",
+        known.offset.value, first.offset);
   }
   const RecordMark found{Offset{first.offset}, first.timestamp_ms, record_crc(first)};
   if (found.offset != known.offset || found == known) return "";
   return fmt::format(
       "the record at offset {} differs from the one that the journal has processed (expected "
-      "timestamp {}, found {}): the topic was recreated or overwritten; {}",
-      known.offset.value, known.timestamp_ms, found.timestamp_ms, other_topic_step);
+      "timestamp {}, found {}): the topic was recreated or truncated",
+      known.offset.value, known.timestamp_ms, found.timestamp_ms);
 }
 
 }  // namespace shoal::engine

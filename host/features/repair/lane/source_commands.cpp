@@ -30,14 +30,17 @@ std::string why_undrained(const SourceReader& reader, const LanePartition& parti
 
 std::string why_unseekable(const LanePartition& partition) {
   if (partition.is_leaving() || !partition.shard().may<Work::upkeep>()) return "its shard is not open";
-  if (partition.is_topic_gone() || partition.recreated_start())
-    return "its topic was deleted or truncated: see the source's status";
+  if (partition.is_topic_gone() && !partition.recreated_start())
+    return "its topic was deleted: see the source's status";
   return partition.is_assigned() || partition.has_failed() ? "" : "its start offset is not known yet";
 }
 
 bool has_lost_position(const LanePartition& partition) {
   ShardJournal* journal = partition.shard().journal();
-  if (journal == nullptr || partition.failure() != LanePartition::Failure::stopped) return false;
+  if (journal == nullptr || !partition.has_failed()) return false;
+  const std::int64_t end = partition.counters().probed_end;
+  if (partition.recreated_start() || (end >= 0 && end < partition.position().value)) return true;
+  if (partition.failure() != LanePartition::Failure::stopped) return false;
   return partition.proof_step() == ProofStep::failed ||
          journal->positions().find(partition.source_number(), partition.plan().partition) == nullptr;
 }

@@ -56,7 +56,7 @@ TEST(OffsetVerdict, BeyondTheEndIsAlwaysHeld) {
 TEST(OffsetVerdict, BeyondTheEndSaysWhereTheOffsetIsKept) {
   config::Source source;
   EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, true).reason,
-              HasSubstr("--to earliest --reset-state"));
+              testing::EndsWith("truncated or recreated"));
   source.start_offsets.push_back({"flights", 0, 61});
   EXPECT_THAT(judge_offset(Offset{61}, retained_log, source, false).reason,
               HasSubstr("correct start_offsets"));
