@@ -289,6 +289,8 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "probe_failed",
      .next_step = "check the brokers; meanwhile the lag may be stale, no partition becomes idle, and no "
                   "entity expires"},
+    {.code = "follower_behind",
+     .next_step = "check that broker and its replication; the host tries it again after five minutes"},
     {.code = "future_timestamp",
      .message = "type {type}: forwarded records wait behind a timestamp that lies in the future",
      .next_step = "correct the producer's clock; if order does not matter, apply types.{type}.source_order = "

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/kafka/broker_error.hpp"
+#include "host/kafka/client_config.hpp"
 #include "host/kafka/consumed_record.hpp"
 #include "host/kafka/consumer_settings.hpp"
 #include "host/kafka/handle_config.hpp"
@@ -28,10 +29,16 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr Offset any_offset{std::numeric_limits<std::int64_t>::min()};
+// After that time, librdkafka asks the leader for a replica again, and gets one that is in sync.
+constexpr std::chrono::minutes leader_fetch_time{5};
 
 }  // namespace
 
 struct LaneConsumer::State {
+  struct Client {
+    ClientHandle handle;
+    QueueHandle queue;  // has what belongs to no partition
+  };
   struct Slot {
     std::string topic;
     Partition partition;
@@ -43,6 +50,9 @@ struct LaneConsumer::State {
     ReadAhead ahead;
     Offset start;               // `next` when fetching started
     std::optional<Offset> end;  // the partition's end, as last seen since fetching started
+    std::int32_t broker = -1;   // the one that has answered last
+    std::int32_t avoided = -1;  // the one that had answered last before `leader_until` was set
+    std::optional<Clock::time_point> leader_until;  // while it is set, `leaders` fetches the partition
 
     void drain() { ahead.drain(queue.get()); }
   };
@@ -51,9 +61,13 @@ struct LaneConsumer::State {
       : commits(of_group), limiter(prefetch_bytes) {}
 
   Options options;
-  // Members that depend on the client are declared after it, so that they are destroyed first.
-  ClientHandle client;
-  QueueHandle consumer_queue;
+  config::Kafka kafka;
+  std::string group_id;
+  // Members that depend on the clients are declared after them, so that they are destroyed first.
+  Client client;
+  // A client without a rack, which is created when it is first needed. librdkafka cannot be told to leave a
+  // replica, and keeps fetching from it for minutes after it has dropped out of the in-sync replicas.
+  Client leaders;
   std::optional<std::string> group;  // the group name that records carry
   std::vector<Slot> slots;
   std::vector<rd_kafka_message_t*> taken;
@@ -104,30 +118,53 @@ struct LaneConsumer::State {
     rd_kafka_queue_io_event_enable(queue, wake_fd, &one, sizeof(one));
   }
 
+  Result<Client> make_consumer() {
+    SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, consumer_defaults(options),
+                              consumer_fixed(kafka, group_id)));
+    rd_kafka_conf_set_opaque(conf.get(), this);
+    rd_kafka_conf_set_error_cb(conf.get(), &State::on_error);
+    rd_kafka_conf_set_log_cb(conf.get(), [](auto* of_client, int level, auto* facility, auto* text) {
+      const auto& connections = static_cast<State*>(rd_kafka_opaque(of_client))->options.connections;
+      if (connections) connections->logged(level, facility, text);
+      log_line(of_client, level, facility, text);
+    });
+    SHOAL_TRY(handle, make_client(ClientKind::consumer, kafka, std::move(conf)));
+    rd_kafka_poll_set_consumer(handle.get());
+    QueueHandle queue(rd_kafka_queue_get_consumer(handle.get()));
+    SHOAL_ASSERT(queue);
+    watch(queue.get());
+    return Client{std::move(handle), std::move(queue)};
+  }
+
+  rd_kafka_t* fetcher_of(const Slot& slot) const {
+    return (slot.leader_until ? leaders : client).handle.get();
+  }
+
   // Returns the partition's own queue, detached from the consumer's queue.
-  QueueHandle own_queue(const PartitionStart& start) const {
-    QueueHandle queue(rd_kafka_queue_get_partition(client.get(), start.topic.c_str(), start.partition.value));
+  static QueueHandle own_queue(rd_kafka_t* fetcher, const PartitionStart& start) {
+    QueueHandle queue(rd_kafka_queue_get_partition(fetcher, start.topic.c_str(), start.partition.value));
     if (queue) rd_kafka_queue_forward(queue.get(), nullptr);
     return queue;
   }
 
   // Returns the partitions' queues.
-  Result<std::vector<QueueHandle>> start_fetching(std::span<const PartitionStart> starts) {
+  Result<std::vector<QueueHandle>> start_fetching(rd_kafka_t* fetcher,
+                                                  std::span<const PartitionStart> starts) {
     fetches.assigned();
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(starts.size())));
     std::vector<QueueHandle> queues;
     for (const PartitionStart& start : starts) {
       // The queue is detached before fetching can start, so that no record goes to the consumer's queue.
-      if (!queues.emplace_back(own_queue(start)))
+      if (!queues.emplace_back(own_queue(fetcher, start)))
         return error(ErrorCode::invalid_argument, "{}: librdkafka refuses the topic's name",
                      name_of(start.topic, start.partition));
       rd_kafka_topic_partition_list_add(list.get(), start.topic.c_str(), start.partition.value)->offset =
           start.offset.value;
     }
-    if (const ErrorHandle failure{rd_kafka_incremental_assign(client.get(), list.get())})
+    if (const ErrorHandle failure{rd_kafka_incremental_assign(fetcher, list.get())})
       return broker_error(rd_kafka_error_code(failure.get()), "assign", rd_kafka_error_string(failure.get()));
     for (std::size_t i = 0; i < starts.size(); ++i) {
-      queues[i] = own_queue(starts[i]);  // the assignment may have replaced the earlier queue
+      queues[i] = own_queue(fetcher, starts[i]);  // the assignment may have replaced the earlier queue
       SHOAL_ASSERT(queues[i]);
       watch(queues[i].get());
     }
@@ -145,6 +182,8 @@ struct LaneConsumer::State {
     free_slot->end.reset();
     free_slot->use = ++uses;
     free_slot->halted = false;
+    free_slot->broker = -1;
+    free_slot->leader_until.reset();
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
     limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
     return index;
@@ -152,22 +191,28 @@ struct LaneConsumer::State {
 
   // On unassignment, librdkafka queues one more operation for the partition. If the partition no longer
   // exists, only this function frees that operation, and the client would otherwise hang on destruction.
-  Result<void> stop_fetching(std::span<const PartitionSlot> indices) {
+  Result<void> stop_fetching(rd_kafka_t* fetcher, std::vector<PartitionSlot> indices) {
+    std::erase_if(indices, [&](PartitionSlot index) { return fetcher_of(at(index)) != fetcher; });
     if (indices.empty()) return success();
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(indices.size())));
     for (const PartitionSlot index : indices) {
       const Slot& slot = at(index);
       rd_kafka_topic_partition_list_add(list.get(), slot.topic.c_str(), slot.partition.value);
     }
-    if (const ErrorHandle failure{rd_kafka_incremental_unassign(client.get(), list.get())}) {
+    if (const ErrorHandle failure{rd_kafka_incremental_unassign(fetcher, list.get())}) {
       return broker_error(rd_kafka_error_code(failure.get()), "unassign",
                           rd_kafka_error_string(failure.get()));
     }
     rd_kafka_topic_partition_list_t* assigned = nullptr;  // the reply arrives after that operation is queued
-    static_cast<void>(rd_kafka_assignment(client.get(), &assigned));
+    static_cast<void>(rd_kafka_assignment(fetcher, &assigned));
     const PartitionListHandle told(assigned);
     for (const PartitionSlot index : indices) at(index).drain();
     return success();
+  }
+
+  Result<void> stop_fetching(const std::vector<PartitionSlot>& indices) {
+    SHOAL_TRYV(stop_fetching(client.handle.get(), indices));
+    return stop_fetching(leaders.handle.get(), indices);
   }
 
   Result<void> unassign(std::span<const PartitionSlot> indices) {
@@ -189,14 +234,27 @@ struct LaneConsumer::State {
         });
     if (const auto stopped = stop_fetching(decision.suspend); !stopped)
       handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
-    if (!decision.resume) return;
-    Slot& slot = at(*decision.resume);
+    if (decision.resume) resume(at(*decision.resume));
+  }
+
+  void resume(Slot& slot) {
     const PartitionStart start{slot.topic, slot.partition, slot.next};
     slot.drain();
     slot.end.reset();
-    auto queues = start_fetching({&start, 1});
+    auto queues = start_fetching(fetcher_of(slot), {&start, 1});
     if (!queues) return handle_failed(RD_KAFKA_RESP_ERR__FATAL, queues.error().message);
     slot.queue = std::move(queues.value().front());
+  }
+
+  // Moves the partition to the other client. A suspended one is moved later.
+  void switch_client(PartitionSlot index, std::optional<Clock::time_point> leader_until) {
+    Slot& slot = at(index);
+    if (slot.next == any_offset || slot.halted || limiter.is_suspended(index)) return;
+    if (const auto stopped = stop_fetching({index}); !stopped)
+      return handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
+    slot.leader_until = leader_until;
+    slot.avoided = slot.broker;
+    resume(slot);
   }
 
   void vacate(PartitionSlot index) {
@@ -223,7 +281,10 @@ struct LaneConsumer::State {
   }
 
   void partition_error(PartitionSlot index, const rd_kafka_message_t& message) {
-    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return end_reached(index, Offset{message.offset});
+    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      slots[index.value].broker = rd_kafka_message_broker_id(&message);
+      return end_reached(index, Offset{message.offset});
+    }
     partition_error(index, message.err, rd_kafka_message_errstr(&message), Offset{message.offset});
   }
 
@@ -266,7 +327,7 @@ struct LaneConsumer::State {
   }
 
   void handle_failed(rd_kafka_resp_err_t code, std::string_view detail) {
-    events.push_back(client_event(rd_kafka_name(client.get()), code, detail));
+    events.push_back(client_event(rd_kafka_name(client.handle.get()), code, detail));
   }
 
   void commit(std::span<const CommitPosition> positions, const std::string& note) {
@@ -278,7 +339,7 @@ struct LaneConsumer::State {
     }
     const PartitionListHandle list = commits.begin(std::move(wanted), note);
     const auto started =
-        rd_kafka_commit_queue(client.get(), list.get(), consumer_queue.get(), &State::on_commit, this);
+        rd_kafka_commit_queue(client.handle.get(), list.get(), client.queue.get(), &State::on_commit, this);
     if (started == RD_KAFKA_RESP_ERR_NO_ERROR) return;
     committed(started, nullptr);
     wake();
@@ -296,9 +357,9 @@ struct LaneConsumer::State {
   }
 
   // Serves the consumer's queue until it is empty; waits at most `timeout` for the first entry.
-  void serve(std::chrono::milliseconds timeout) {
+  void serve(const Client& served, std::chrono::milliseconds timeout) {
     int wait_ms = static_cast<int>(timeout.count());
-    while (const MessageHandle message{rd_kafka_consumer_poll(client.get(), wait_ms)}) {
+    while (const MessageHandle message{rd_kafka_consumer_poll(served.handle.get(), wait_ms)}) {
       surfaced(*message);
       wait_ms = 0;
     }
@@ -343,22 +404,11 @@ Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& 
   state->wake_fd = options.wake_fd;
   state->options = options;
   if (options.names_group) state->group = group;
-  const std::vector<Setting> fixed = consumer_fixed(kafka, group);
-  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, consumer_defaults(options), fixed));
-  rd_kafka_conf_set_opaque(conf.get(), state.get());
-  rd_kafka_conf_set_error_cb(conf.get(), &State::on_error);
-  rd_kafka_conf_set_log_cb(conf.get(), [](auto* client, int level, auto* facility, auto* text) {
-    const auto& connections = static_cast<State*>(rd_kafka_opaque(client))->options.connections;
-    if (connections) connections->logged(level, facility, text);
-    log_line(client, level, facility, text);
-  });
-  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
+  state->kafka = kafka;
+  state->group_id = group;
+  SHOAL_TRY(client, state->make_consumer());
   state->client = std::move(client);
-  state->fetches.start(state->client.get(), kafka, options);
-  rd_kafka_poll_set_consumer(state->client.get());
-  state->consumer_queue.reset(rd_kafka_queue_get_consumer(state->client.get()));
-  SHOAL_ASSERT(state->consumer_queue);
-  state->watch(state->consumer_queue.get());
+  state->fetches.start(state->client.handle.get(), kafka, options);
   return std::unique_ptr<LaneConsumer>(new LaneConsumer(std::move(state)));
 }
 
@@ -374,7 +424,7 @@ Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const Partitio
       return error(ErrorCode::invalid_argument, "{}: offset {} is invalid", name, start.offset.value);
     }
   }
-  SHOAL_TRY(queues, state_->start_fetching(starts));
+  SHOAL_TRY(queues, state_->start_fetching(state_->client.handle.get(), starts));
   for (std::size_t i = 0; i < starts.size(); ++i)
     result.push_back(state_->occupy(starts[i], std::move(queues[i])));
   return result;
@@ -411,6 +461,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
     taken.resize(retained);
     if (count == 0) break;
   }
+  if (filled > 0) slot.broker = rd_kafka_message_broker_id(taken.back());
   state_->limiter.taken(index, records.first(filled));
   state_->fetches.taken(index, records.first(filled));
   return filled;
@@ -439,6 +490,21 @@ Preview LaneConsumer::peek(PartitionSlot index) {
 
 bool LaneConsumer::is_suspended(PartitionSlot index) const { return state_->limiter.is_suspended(index); }
 
+void LaneConsumer::fetch_from_leader(PartitionSlot index) {
+  if (state_->kafka.client.erase(rack_key) > 0) {
+    auto made = state_->make_consumer();
+    if (!made) return state_->handle_failed(RD_KAFKA_RESP_ERR__FAIL, made.error().message);
+    state_->leaders = std::move(made).value();
+  }
+  if (state_->leaders.handle && !state_->at(index).leader_until)
+    state_->switch_client(index, Clock::now() + leader_fetch_time);
+}
+
+std::int32_t LaneConsumer::avoided_replica(PartitionSlot index) const {
+  const State::Slot& slot = state_->at(index);
+  return slot.leader_until && slot.broker != slot.avoided ? slot.avoided : -1;
+}
+
 void LaneConsumer::release() { state_->release(); }
 
 bool LaneConsumer::limit_prefetch() {
@@ -460,7 +526,7 @@ Result<void> LaneConsumer::commit_now(std::span<const CommitPosition> positions,
     while (state_->commits.in_flight()) {
       const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
       if (left.count() <= 0) return false;
-      state_->serve(std::min(left, std::chrono::milliseconds(100)));
+      state_->serve(state_->client, std::min(left, std::chrono::milliseconds(100)));
     }
     return true;
   };
@@ -478,7 +544,15 @@ Result<void> LaneConsumer::commit_now(std::span<const CommitPosition> positions,
 }
 
 void LaneConsumer::poll(std::vector<ConsumerEvent>& events) {
-  state_->serve(std::chrono::milliseconds(0));
+  state_->serve(state_->client, std::chrono::milliseconds(0));
+  if (state_->leaders.handle) {
+    state_->serve(state_->leaders, std::chrono::milliseconds(0));
+    for (PartitionSlot index{0}; index.value < state_->slots.size(); ++index.value) {
+      const State::Slot& slot = state_->slots[index.value];
+      if (slot.queue && slot.leader_until && *slot.leader_until <= Clock::now())
+        state_->switch_client(index, std::nullopt);
+    }
+  }
   state_->fetches.update();
   std::move(state_->events.begin(), state_->events.end(), std::back_inserter(events));
   state_->events.clear();
@@ -488,7 +562,7 @@ std::optional<std::int64_t> LaneConsumer::high_watermark(PartitionSlot index) co
   const State::Slot& slot = state_->at(index);
   std::int64_t low = RD_KAFKA_OFFSET_INVALID;
   std::int64_t high = RD_KAFKA_OFFSET_INVALID;
-  if (rd_kafka_get_watermark_offsets(state_->client.get(), slot.topic.c_str(), slot.partition.value, &low,
+  if (rd_kafka_get_watermark_offsets(state_->fetcher_of(slot), slot.topic.c_str(), slot.partition.value, &low,
                                      &high) != RD_KAFKA_RESP_ERR_NO_ERROR ||
       high < 0) {
     return std::nullopt;

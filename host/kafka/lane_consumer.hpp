@@ -57,6 +57,8 @@ class LaneConsumer final : public PartitionReader {
   std::size_t take(PartitionSlot slot, std::span<shoal_record> records) override;
   Preview peek(PartitionSlot slot) override;
   bool is_suspended(PartitionSlot slot) const override;
+  void fetch_from_leader(PartitionSlot slot) override;
+  std::int32_t avoided_replica(PartitionSlot slot) const override;
   void release() override;
   bool limit_prefetch() override;
   CommitStart commit(std::span<const CommitPosition> positions) override;

@@ -103,6 +103,12 @@ class PartitionReader {
   // resumption.
   virtual bool is_suspended(PartitionSlot) const { return false; }
 
+  // Called when the partition's leader has records that have not arrived for some seconds. If the reader
+  // prefers a replica in its zone, it fetches from the leader for a while. No record is skipped or repeated.
+  virtual void fetch_from_leader(PartitionSlot) {}
+  // The id of the broker that has failed to deliver what the leader has delivered since, or -1.
+  virtual std::int32_t avoided_replica(PartitionSlot) const { return -1; }
+
   // Frees all records taken since the last release().
   virtual void release() = 0;
 

@@ -61,6 +61,24 @@ std::string why_misplaced_are_held(const Source& source) {
                      placement_advice(*source.config_in_effect(), *source.config, widest->second));
 }
 
+// Requires: the source's mutex is locked.
+void add_lagging_replicas(const Source& source, std::vector<management::HealthIssue>& issues) {
+  std::map<std::int32_t, std::vector<std::string>> partitions;  // by broker
+  for (const engine::PartitionPlan& plan : source.partitions) {
+    if (const std::int32_t broker = plan.counters->avoided_replica; broker >= 0 && plan.is_read_here())
+      partitions[broker].push_back(name_of(plan.topic, plan.partition));
+  }
+  for (const auto& [broker, names] : partitions) {
+    issues.push_back({.code = "follower_behind",
+                      .message = fmt::format("source {} fetches {} of its partitions from their leaders",
+                                             source.config->name, names.size()),
+                      .cause = fmt::format("broker {}, the replica in this host's zone, has not delivered "
+                                           "records of {} that its leader had",
+                                           broker, names.front()),
+                      .type = source.config->type});
+  }
+}
+
 }  // namespace
 
 // Returns an empty string if a member runs the source's type, or if the host is standalone.
@@ -175,6 +193,7 @@ void SourceReport::add_warnings(const Source& source, std::vector<management::He
   }
   const std::int64_t future_ms = process::unix_ms() + producer_clock_skew_ms_max;
   const std::lock_guard lock(source.mutex);
+  add_lagging_replicas(source, issues);
   for (const engine::PartitionPlan& plan : source.partitions) {
     const std::int64_t timestamp_ms = plan.counters->gated_timestamp;
     if (!plan.is_read_here() || timestamp_ms <= future_ms) continue;

@@ -71,6 +71,7 @@ struct PartitionCounters {
   std::atomic<std::int64_t> position{unknown_offset};  // the next offset to consume
   std::atomic<std::int64_t> next_commit{unknown_offset};  // the offset that may be committed
   std::atomic<std::int64_t> high_watermark{unknown_offset};
+  std::atomic<std::int32_t> avoided_replica{-1};  // see kafka::PartitionReader
   // The partition's end according to the last probe, or `unanswered_offset` if that failed. The
   // SourceController writes it.
   std::atomic<std::int64_t> probed_end{unknown_offset};
