@@ -42,10 +42,12 @@ constexpr IssueCode all_issue_codes[] = {
          "check the disk of journal.state_store_directory; work continues by itself when it responds"},
     {.code = "slow_sink",
      .message = "emitted records are not delivered to Kafka",
-     .next_step = "check the leaders, the in-sync replicas and the quotas of the output topic",
+     .next_step = "unless the issue kafka_throttled explains it, check the leaders and the in-sync replicas "
+                  "of the output topic",
      .command = "shoal status"},
     {.code = "slow_broker",
-     .next_step = "check the partition's leader, the network path to it, and the client's quota",
+     .next_step = "unless the issue kafka_throttled explains it, check the partition's leader and the "
+                  "network path to it",
      .command = "shoal status"},
     {.code = "overloaded",
      .next_step =
@@ -269,6 +271,10 @@ constexpr IssueCode all_issue_codes[] = {
      .message = "this host cannot use Kafka",
      .next_step =
          "check the brokers, kafka.bootstrap_servers, the credentials, and any topic that the cause names"},
+    {.code = "kafka_throttled",
+     .message = "the brokers throttle this host, because it exceeds a quota",
+     .next_step =
+         "raise the quota of its principal or client id with kafka-configs.sh; more hosts do not help"},
     {.code = "producer_failed",
      .message = "the Kafka producer of this host has failed permanently",
      .next_step = "restart the host"},

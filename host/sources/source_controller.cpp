@@ -11,6 +11,7 @@
 #include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
 #include "host/sources/source_outline.hpp"
+#include "journal/kafka/kafka_throttles.hpp"
 
 namespace shoal::sources {
 
@@ -21,6 +22,7 @@ using namespace std::chrono_literals;
 constexpr auto issue_interval = 500ms;  // while Kafka is unreachable or a source is paused
 constexpr auto leave_interval = 50ms;   // while a source that has stopped leaves its group
 constexpr auto watch_interval = 1s;     // while all sources are being read
+constexpr auto noticeable_throttle = 100ms;
 
 CommitNote note_of(const std::string& node, std::uint64_t run) {
   char machine[256] = "";
@@ -341,6 +343,13 @@ std::vector<management::Check> SourceController::checks() const {
 
 void SourceController::add_warnings(std::vector<management::HealthIssue>& issues) const {
   for (const auto& source : list_.current()) SourceReport::add_warnings(*source, issues);
+  std::string cause;
+  for (const auto& throttle : journal::kafka_throttles().recent(Clock::now())) {
+    if (throttle.delay < noticeable_throttle) break;
+    cause += fmt::format("{}broker {} has delayed the client {} by {} ms", cause.empty() ? "" : "; ",
+                         throttle.broker, throttle.client, throttle.delay.count());
+  }
+  if (!cause.empty()) issues.push_back({.code = "kafka_throttled", .cause = std::move(cause)});
 }
 
 std::vector<management::SourceStatus> SourceController::status() const {

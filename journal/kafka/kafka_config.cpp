@@ -10,6 +10,7 @@
 #include <cstring>
 #include <string_view>
 
+#include "journal/kafka/kafka_throttles.hpp"
 #include "journal/kafka/repeated_failures.hpp"
 
 namespace shoal::journal {
@@ -36,7 +37,20 @@ std::string advice_for(const rd_kafka_conf_t* conf) {
   return files.empty() ? "" : fmt::format(", its files ({}), or the password of an encrypted key", files);
 }
 
+// librdkafka names a client CLIENT_ID#KIND-NUMBER.
+void on_throttle(rd_kafka_t* client, const char* broker, std::int32_t, int delay_ms, void*) {
+  if (delay_ms <= 0) return;
+  const std::string_view name = rd_kafka_name(client);
+  kafka_throttles().add({std::string(name.substr(0, name.rfind('#'))), broker,
+                         std::chrono::milliseconds(delay_ms), KafkaThrottles::Clock::now()});
+}
+
 }  // namespace
+
+KafkaThrottles& kafka_throttles() {
+  static auto* const throttles = new KafkaThrottles;  // clients may still run while the process exits
+  return *throttles;
+}
 
 Result<void> set_kafka_key(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
   KafkaErrorText text{};
@@ -72,6 +86,7 @@ Result<KafkaConfHandle> make_kafka_conf(const std::string& bootstrap_servers,
     for (const auto& [key, value] : *layer) SHOAL_TRYV(set_kafka_key(conf.get(), key, value));
   }
   SHOAL_TRYV(set_kafka_key(conf.get(), "bootstrap.servers", bootstrap_servers));
+  rd_kafka_conf_set_throttle_cb(conf.get(), on_throttle);
   return conf;
 }
 
