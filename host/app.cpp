@@ -598,6 +598,7 @@ Result<void> Host::follow_outputs(const config::Config& next) {
   lanes_->follow_sinks(outputs_->formats());
   replicas_.follow(next);
   limits_.follow(next);
+  control::follow_source_names(next, *lanes_);
   return success();
 }
 

@@ -124,7 +124,10 @@ class SourcesApi {
   // Returns the type that the source feeds. Fails with `not_found` for an unknown source. The other functions
   // require that it has succeeded.
   virtual Result<std::string> type_of(const std::string& source) = 0;
-  // Returns all paused sources once the change is stored. Requires: the host is standalone.
+  // These two return the entries that stand for the sources in the stored set of pauses.
+  virtual SourceNames entries_to_pause(SourceNames names) = 0;
+  virtual SourceNames entries_to_resume(SourceNames names) = 0;
+  // These add or remove entries, and return all once the change is stored. Requires: the host is standalone.
   virtual void pause(SourceNames names, Callback<SourceNames> done) = 0;
   virtual void resume(SourceNames names, Callback<SourceNames> done) = 0;
   virtual void inspect(const std::string& source, Callback<SourceOnHost> done) = 0;

@@ -437,8 +437,26 @@ void LaneGroup::resume_sources(const std::vector<SourceIndex>& sources) {
   }
 }
 
-void LaneGroup::set_paused_sources(const std::set<std::string>& names) {
+void LaneGroup::set_paused_sources(const std::set<std::string>& entries) {
   const std::lock_guard lock(mutex_);
+  if (entries == pauses_.entries) return;
+  pauses_.entries = entries;
+  follow_pauses();
+}
+
+void LaneGroup::set_source_streams(std::map<std::string, std::string> streams) {
+  const std::lock_guard lock(mutex_);
+  pauses_.streams = std::move(streams);
+  follow_pauses();
+}
+
+PausedSources LaneGroup::pauses() const {
+  const std::lock_guard lock(mutex_);
+  return pauses_;
+}
+
+void LaneGroup::follow_pauses() {
+  const std::set<std::string> names = pauses_.names();
   if (names == paused_sources_) return;
   for (const std::string& name : names) {
     if (!paused_sources_.contains(name))

@@ -17,6 +17,7 @@
 
 #include "host/engine/group/active_limits.hpp"
 #include "host/engine/group/lane_choice.hpp"
+#include "host/engine/group/paused_sources.hpp"
 #include "host/engine/group/read_ahead_table.hpp"
 #include "host/engine/group/type_directory.hpp"
 #include "host/engine/messages/lane_clock.hpp"
@@ -237,9 +238,11 @@ class LaneGroup {
   // so the sources of one type must start with one call. [any-thread]
   void hold_source(SourceIndex source);
   void resume_sources(const std::vector<SourceIndex>& sources);
-  // Sets the names of all sources that an operator has paused. Such a source reads nothing, whether or not it
-  // is held, and also when it is opened later. [any-thread]
-  void set_paused_sources(const std::set<std::string>& names);
+  // These two set the members of PausedSources. A paused source reads nothing, whether or not it is held, and
+  // also when it is opened later. [any-thread]
+  void set_paused_sources(const std::set<std::string>& entries);
+  void set_source_streams(std::map<std::string, std::string> streams);
+  PausedSources pauses() const;
   std::set<std::string> paused_sources() const;
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.
   using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
@@ -279,6 +282,7 @@ class LaneGroup {
   void drop_shards_and_sources(const OpenType& type);
   void put_type(const OpenType& type, const TypePolicy& policy,
                 const std::function<void(Lane&, TypePlan)>& open);
+  void follow_pauses();
   void stop_reader(const OpenType& type, ShardId shard);
   void put_sources(LaneIndex lane, std::vector<SourcePlan> plans);
 
@@ -306,7 +310,8 @@ class LaneGroup {
   std::map<TypeNumber, Reopening> reopenings_;
   std::set<SourceIndex> held_sources_;
   std::set<std::string> expected_types_;
-  std::set<std::string> paused_sources_;
+  PausedSources pauses_;
+  std::set<std::string> paused_sources_;            // the result of `pauses_.names()`
   std::map<TypeNumber, SourcePlan> group_sources_;  // the sources that have joined a consumer group
   std::atomic<std::uint32_t> opening_{0};           // counts the pending openings, one per type and lane
 };

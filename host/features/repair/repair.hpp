@@ -26,5 +26,7 @@ void add_source_operations(HostParts& host);
 // application adds later, and checks their saved seeks. Fails as `read_state_file` does. Requires: no source
 // has started.
 Result<void> restore_paused_sources(const config::Config& config, engine::LaneGroup& lanes);
+// Lets a renamed source keep its pause. Call it before the sources follow another application.
+void follow_source_names(const config::Config& config, engine::LaneGroup& lanes);
 
 }  // namespace shoal::control

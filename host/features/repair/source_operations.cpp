@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/version.hpp"
 #include "host/config/names.hpp"
+#include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 #include "host/features/repair/pipeline_reset.hpp"
@@ -13,6 +15,8 @@
 #include "host/process/state_file.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/saved_seeks.hpp"
+#include "journal/crc32c.hpp"
+#include "journal/hex.hpp"
 #include "shoal/base/files.hpp"
 
 namespace shoal::control {
@@ -20,16 +24,27 @@ namespace shoal::control {
 Result<void> restore_paused_sources(const config::Config& config, engine::LaneGroup& lanes) {
   if (config.cluster.is_on()) return success();
   std::set<std::string> names;
-  SHOAL_TRYV(
-      process::read_state_lines(process::paused_sources_file(config),
-                                "all paused sources resume at the next start, and their saved seeks are lost",
-                                [&names](const std::string& name) {
-                                  names.insert(name);
-                                  return config::element_name_problem(name).empty();
-                                }));
-  for (const std::string& name : names) SHOAL_TRYV(sources::saved_seeks(config, name));
+  SHOAL_TRYV(process::read_state_lines(
+      process::paused_sources_file(config),
+      "all paused sources resume at the next start, and their saved seeks are lost",
+      [&names](const std::string& name) {
+        names.insert(name);
+        return config::element_name_problem(engine::PausedSources::name_in(name)).empty();
+      }));
   lanes.set_paused_sources(names);
+  for (const std::string& name : lanes.paused_sources()) SHOAL_TRYV(sources::saved_seeks(config, name));
   return success();
+}
+
+// Further topics do not count, so that one can be added together with the new name.
+void follow_source_names(const config::Config& config, engine::LaneGroup& lanes) {
+  std::map<std::string, std::string> streams;
+  for (const config::Source& source : config.sources) {
+    const std::string stream =
+        fmt::format("{} {} {}", log_name_of(config, source.type), source.offsets_name, source.topics.front());
+    streams[source.name] = journal::hex(journal::crc32c(stream), 8);
+  }
+  lanes.set_source_streams(std::move(streams));
 }
 
 SourceOperations::~SourceOperations() {
@@ -62,6 +77,16 @@ Result<std::string> SourceOperations::type_of(const std::string& source) {
   return found.settings->type;
 }
 
+// Hosts of cluster version 2 would list the further entries as sources.
+management::SourceNames SourceOperations::entries_to_pause(management::SourceNames names) {
+  if (cluster::active_version() < 3) return names;
+  return {parts_.lanes->pauses().to_pause(names.sources)};
+}
+
+management::SourceNames SourceOperations::entries_to_resume(management::SourceNames names) {
+  return {parts_.lanes->pauses().to_resume(names.sources)};
+}
+
 void SourceOperations::pause(management::SourceNames names,
                              management::Callback<management::SourceNames> done) {
   change_paused(
@@ -81,7 +106,7 @@ void SourceOperations::resume(management::SourceNames names,
 void SourceOperations::change_paused(std::function<void(std::set<std::string>&)> change,
                                      const management::Callback<management::SourceNames>& done) {
   const bool is_queued = control_.put([this, change = std::move(change), done] {
-    std::set<std::string> paused = parts_.lanes->paused_sources();
+    std::set<std::string> paused = parts_.lanes->pauses().entries;
     change(paused);
     std::string text;
     for (const std::string& name : paused) text += name + '\n';

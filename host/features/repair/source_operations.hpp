@@ -25,6 +25,8 @@ class SourceOperations final : public management::SourcesApi {
   SourceOperations& operator=(const SourceOperations&) = delete;
 
   Result<std::string> type_of(const std::string& source) override;
+  management::SourceNames entries_to_pause(management::SourceNames names) override;
+  management::SourceNames entries_to_resume(management::SourceNames names) override;
   void pause(management::SourceNames names, management::Callback<management::SourceNames> done) override;
   void resume(management::SourceNames names, management::Callback<management::SourceNames> done) override;
   void inspect(const std::string& source, management::Callback<management::SourceOnHost> done) override;

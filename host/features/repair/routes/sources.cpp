@@ -2,6 +2,7 @@
 
 #include "host/api/sources.hpp"
 
+#include "host/config/names.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
 #include "host/http/coordinator_call.hpp"
 #include "host/http/forwarding.hpp"
@@ -14,6 +15,12 @@ struct SourceHost {
   ShardsApi& shards;
 };
 
+SourceNames names_among(std::vector<std::string> entries) {
+  std::erase_if(entries,
+                [](const std::string& entry) { return !config::element_name_problem(entry).empty(); });
+  return {std::move(entries)};
+}
+
 // The names are checked by the host that the client has called, since the coordinator may have other sources.
 Handling change_pause(const SourceHost& host, const sharding::SourcesRequest& request,
                       const RouteCall& call) {
@@ -25,14 +32,19 @@ Handling change_pause(const SourceHost& host, const sharding::SourcesRequest& re
   }
   if (!call.context.deliver) return call.no_capacity();
   const Responder<SourceNames> respond(call);
+  const sharding::SourcesRequest change{(request.pauses ? host.sources.entries_to_pause({request.sources})
+                                                        : host.sources.entries_to_resume({request.sources}))
+                                            .sources,
+                                        request.pauses};
   if (host.shards.coordinator() == nullptr) {
-    request.pauses ? host.sources.pause({request.sources}, respond.callback())
-                   : host.sources.resume({request.sources}, respond.callback());
+    const auto done =
+        respond.with<SourceNames>([](SourceNames all) { return names_among(std::move(all.sources)); });
+    request.pauses ? host.sources.pause({change.sources}, done) : host.sources.resume({change.sources}, done);
     return wait_for(call.timeout);
   }
   return at_coordinator(host.shards, call, [&] {
-    call_coordinator<sharding::PausedSources>(host.shards, request, respond, [](sharding::PausedSources all) {
-      return SourceNames{std::move(all.sources)};
+    call_coordinator<sharding::PausedSources>(host.shards, change, respond, [](sharding::PausedSources all) {
+      return names_among(std::move(all.sources));
     });
     return wait_for(call.timeout);
   });

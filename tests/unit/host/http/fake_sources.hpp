@@ -17,6 +17,8 @@ class FakeSources : public SourcesApi {
     if (source != "flights") return error(ErrorCode::not_found, "this host has no source with that name");
     return std::string("aircraft");
   }
+  SourceNames entries_to_pause(SourceNames names) override { return names; }
+  SourceNames entries_to_resume(SourceNames names) override { return names; }
   void pause(SourceNames names, Callback<SourceNames> done) override {
     host.is_paused = true;
     done(std::move(names));
