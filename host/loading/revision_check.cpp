@@ -20,6 +20,7 @@
 #include "host/kafka/topics.hpp"
 #include "host/loading/module_fit.hpp"
 #include "host/loading/type_policies.hpp"
+#include "host/sources/fed_types.hpp"
 #include "host/sources/misplaced_records.hpp"
 
 namespace shoal::control {
@@ -68,13 +69,8 @@ std::string new_type_text(const config::Config& config, const std::string& name,
   const std::string shards = is_fed && !settings.shards && !settings.workers
                                  ? "a shard per partition"
                                  : fmt::format("{} shard{}", count, count == 1 ? "" : "s");
-  const std::string detected = fmt::format(
-      "the partitioner of its topics, or murmur2 (Java's) if they are empty: for librdkafka's producers, "
-      "such as "
-      "kcat, set types.{}.partitioner = \"crc32\"",
-      name);
   const std::string partitioner = settings.partitioner != "auto" ? "partitioner " + settings.partitioner
-                                  : is_fed                       ? detected
+                                  : is_fed                       ? "the partitioner of its topics"
                                                                  : "partitioner murmur2";
   const std::string layout =
       settings.has_workers() ? shards + " with one worker each" : shards + " and " + partitioner;
@@ -124,6 +120,7 @@ struct RevisionCheck::Work {
   const application::Revision& revision() const { return candidate.revision; }
   bool joins_new_source(const config::Source& source) const;
   Result<void> check_source_topics(kafka::TopicClient& client, const config::Source& source);
+  Result<void> check_partitioner(kafka::TopicClient& client, const std::string& type);
   Result<void> check_topics();
   void check_sinks();
   void check_declared_sinks();
@@ -186,6 +183,43 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
   return success();
 }
 
+// A durable type keeps its partitioner for good, so a new one may take it only from keys that settle it.
+Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, const std::string& type) {
+  const config::EntityType& settings = settings_of(config, type);
+  const auto running = types.find(type);
+  const auto suffix = fitting_suffix(config.sources, type);
+  const Document::Element* table =
+      current.find(Document::Kind::type, settings.renamed_from.empty() ? type : settings.renamed_from);
+  const bool has_log =
+      table != nullptr && application::is_durable(*table) &&
+      (!settings.renamed_from.empty() || (running != types.end() && running->second.shards > 0));
+  if (settings.durability == config::Durability::none || settings.partitioner != "auto" ||
+      settings.has_workers() || !suffix || has_log)
+    return success();
+  std::map<std::string, std::uint32_t> topics;
+  for (const config::Source& source : config.sources) {
+    if (source.type != type || fitting_suffix(source) != suffix) continue;
+    for (const std::string& topic : source.topics) {
+      if (config::is_topic_pattern(topic)) return success();
+      const Result<std::uint32_t> count = client.partition_count(topic, topic_timeout);
+      if (count && settings.shards.value_or(count.value()) > 1) topics[topic] = count.value();
+    }
+  }
+  if (topics.empty()) return success();
+  SHOAL_TRY(keys, sources::sample_keys(config, type, topics));
+  if (kafka::fitting_partitioners(keys).size() <= 1) return success();
+  verdict.problems.push_back(
+      fmt::format("topic {0} has too few keys to show how its producers map keys to partitions, and the "
+                  "durable type {1} would "
+                  "keep a guess for good: set types.{1}.partitioner to \"murmur2{2}\" for the Java client, "
+                  "Kafka Streams, Kafka "
+                  "Connect and Shoal, to \"crc32{2}\" for librdkafka (kcat, and Confluent's clients for "
+                  "Python, Go and .NET), or "
+                  "to \"fnv1a{2}\" for Sarama",
+                  topics.begin()->first, type, *suffix));
+  return success();
+}
+
 // Only the topics of new and changed sources and sinks are checked. [the thread]
 Result<void> RevisionCheck::Work::check_topics() {
   std::unique_ptr<kafka::TopicClient> client;
@@ -201,6 +235,17 @@ Result<void> RevisionCheck::Work::check_topics() {
       continue;
     SHOAL_TRYV(connect());
     SHOAL_TRYV(check_source_topics(*client, source));
+  }
+  for (const config::EntityType& type : config.types) {
+    const auto is_changed = [&](const config::Source& source) {
+      return source.type == type.name &&
+             (differs(current, revision().document, Document::Kind::source, source.name) ||
+              differs(current, revision().document, Document::Kind::type, type.name));
+    };
+    if (type.durability == config::Durability::none || std::ranges::none_of(config.sources, is_changed))
+      continue;
+    SHOAL_TRYV(connect());
+    SHOAL_TRYV(check_partitioner(*client, type.name));
   }
   for (const config::Sink& sink : config.sinks) {
     if (!differs(current, revision().document, Document::Kind::sink, sink.name)) continue;

@@ -32,6 +32,17 @@ const kafka::Partitioner& partitioner_of_ids(const kafka::Partitioner& of_keys, 
 
 }  // namespace
 
+Result<std::vector<kafka::PlacedKey>> sample_keys(const config::Config& config, const std::string& type,
+                                                  const std::map<std::string, std::uint32_t>& topics) {
+  SHOAL_TRY(keys,
+            kafka::newest_keys(config.kafka, "shoal-" + config.node.name + "-keys", topics, request_timeout));
+  const bool is_text = fitting_suffix(config.sources, type) == "";
+  const detail::ShardFunction function{
+      {}, is_text ? std::string_view(settings_of(config, type).id_separator) : ""};
+  for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
+  return keys;
+}
+
 std::shared_ptr<const engine::OpenType> FedTypes::type_loaded(const std::string& name, LoadedType type) {
   const std::lock_guard lock(mutex_);
   module_of_type_.erase(name);
@@ -87,14 +98,10 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
       if (!found_count && other.get() == &source) return found_count.error();
     }
   }
-  const std::string client_id = "shoal-" + ctx_.config->node.name + "-keys";
-  SHOAL_TRY(keys, kafka::newest_keys(ctx_.config->kafka, client_id, topics, request_timeout));
+  SHOAL_TRY(keys, sample_keys(*source.snapshot, type, topics));
   // Another member may have registered the type in the meantime.
   if (const AgreedSpec now = agreed_spec(*source.snapshot, sharding, type); !now.partitioner.empty())
     return std::vector{kafka::partitioner_of(now.partitioner)};
-  const detail::ShardFunction function{
-      {}, suffix->empty() ? std::string_view(source.type_settings().id_separator) : ""};
-  for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
   auto fitting = kafka::fitting_partitioners(keys);
   if (fitting.empty() && source.misplaced_records() != config::MisplacedRecords::hold)
     fitting = {kafka::closest_partitioner(keys)};
@@ -109,7 +116,7 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   if (!why_scattered(*source.snapshot, *source.config, topics, shard_count).empty()) fitting.resize(1);
   if (ctx_.is_in_cluster() && fitting.size() > 1) {
     fitting.resize(1);
-    spdlog::info(
+    spdlog::warn(
         "type {}: too few keys to detect the producers' partitioner, so the cluster uses {}; if they use "
         "another one, set types.{}.partitioner",
         type, fitting.front().name, type);

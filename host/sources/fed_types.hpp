@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "host/base/alarm.hpp"
-#include "host/kafka/partitioner.hpp"
+#include "host/kafka/partitioner_choice.hpp"
 #include "host/modules/registry.hpp"
 #include "host/sources/source.hpp"
 
@@ -27,6 +27,11 @@ struct LoadedType {
   // Set if a source may open the type: it has one, and it fits its settings.
   std::optional<engine::TypePolicy> policy{};
 };
+
+// Returns the newest keys of the type's topics, as far as its partitioner would see them. `topics` has their
+// partition counts. It blocks, and fails like kafka::newest_keys.
+Result<std::vector<kafka::PlacedKey>> sample_keys(const config::Config& config, const std::string& type,
+                                                  const std::map<std::string, std::uint32_t>& topics);
 
 class FedTypes {
  public:
