@@ -21,8 +21,8 @@ namespace shoal::engine {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
 inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
-// The limit for a body with whole Kafka records: a forwarded record, or `letters_message`. It covers the
-// highest journal.turn_size_max.
+// The limit for a body with whole Kafka records or states: a forwarded record, `letters_message`, or the
+// reply to a pull. It covers the highest journal.turn_size_max.
 inline constexpr std::size_t records_body_bytes_max = 33 * 1024 * 1024;
 
 // An event time is the timestamp of the Kafka record that has led to a message, in ms since the Unix epoch.
@@ -183,8 +183,8 @@ inline bool may_be_retried(const EnvelopeParts& ask) {
 
 // Whether an envelope can hold the parts. Decoders check this before they pack an envelope.
 inline bool is_within_bounds(const EnvelopeParts& parts) {
-  const bool has_records =
-      parts.message == letters_message || (parts.tell != nullptr && parts.tell->is_forward);
+  const bool has_records = parts.kind == EnvelopeKind::reply || parts.message == letters_message ||
+                           (parts.tell != nullptr && parts.tell->is_forward);
   return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
          parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
          parts.body.size <= (has_records ? records_body_bytes_max : body_bytes_max) &&

@@ -122,7 +122,7 @@ class Alone(ReplicasCase):
     def test_refused_turns_leave_the_replica_as_it_was(self):
         host = self.start(replica_size_max="1MiB", shards=4)
         self.append(host, "a", 1)
-        self.assert_fails(host, "model", "append", {"value": 2, "padding_bytes": 600_000}, "512 KiB")
+        self.assert_fails(host, "model", "append", {"value": 2, "padding_bytes": 9_000_000}, "8192 KiB")
         self.assert_fails(host, "model", "append", {"value": 3, "padding_bytes": 300_000}, "replica_size_max")
         self.assert_fails(host, "model", "append", {"value": 4, "fails": True})
         self.append(host, "a", 5)

@@ -44,12 +44,12 @@ bool FeedLoader::refresh_some(const DescribeId& describe) {
 }
 
 std::size_t FeedLoader::apply(std::string_view id, const Result<std::string>& json) const {
-  const bool is_readable = json && json.value().size() <= replica_state_bytes_max;
+  const bool is_readable = json && json.value().size() <= active_replica_state_bytes_max();
   context_.journal->feed()->apply(is_readable ? FeedChange{FeedState::present, id, json.value()}
                                               : FeedChange{FeedState::unreadable, id});
   if (!is_readable && context_.shared_state->feed_lines.admits()) {
     spdlog::error("type {} entity {}: replicas keep its former state, and new hosts lack it: {}",
-                  context_.type->name, id, json ? "its JSON exceeds 512 KiB" : json.error().message);
+                  context_.type->name, id, json ? "its JSON is too large" : json.error().message);
   }
   return loaded_bytes_per_state + (json ? json.value().size() : 0);
 }

@@ -41,7 +41,7 @@ TEST_F(ReplicaFollowerTest, AScanEndsAlthoughLargeEntitiesKeepChanging) {
   char filler = 'a';
   const auto change_all = [&] {
     ++filler;
-    for (const char* id : {"a", "b", "c"}) put(id, std::string(replica_state_bytes_max, filler));
+    for (const char* id : {"a", "b", "c"}) put(id, std::string(2 * ChangeFeed::answer_bytes, filler));
   };
   for (int pulls = 0; pulls < 3; ++pulls) {
     EXPECT_FALSE(follower_.is_complete());
@@ -118,7 +118,7 @@ TEST_F(ReplicaFollowerTest, AScanThatNeverEndsDoesNotMakeTheReplicaFresh) {
   catch_up();
   const std::int64_t answered_ns = now_ns_;
   feed_.emplace(2, 2 * bytes_max);
-  for (char id = 'a'; id < 'k'; ++id) put({id}, std::string(replica_state_bytes_max, 'x'));
+  for (char id = 'a'; id < 'k'; ++id) put({id}, std::string(2 * ChangeFeed::answer_bytes, 'x'));
   for (int pulls = 0; pulls < 12; ++pulls) pull();
   EXPECT_EQ(follower_.progress().answered_ns, answered_ns);
   EXPECT_THAT(follower_.progress().obstacle, testing::HasSubstr("replica_size_max"));
