@@ -6,14 +6,11 @@
 // concurrent deltas commute, and the clock only chooses among concurrent versions. A host sees another's
 // version only after it has been merged, so a removal never overtakes its addition, and needs no tombstone.
 
-#include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <vector>
 
 #include "shoal/distributed_data.hpp"
 
@@ -90,34 +87,6 @@ struct Contents {
       if (versions.empty()) entries.erase(name);
     }
   }
-
-  // Returns why the delta must not be merged, if so. A delta that frees space is never too large.
-  std::optional<std::string> refusal_of(const Delta& delta, std::size_t bytes_max) const {
-    if (!accepts(delta.kind))
-      return "its kind is " + encode(json, kind) + ", not " + encode(json, delta.kind) + "; use another key";
-    if (delta.edits.empty()) return std::nullopt;
-    Contents merged = *this;
-    merged.merge(delta);
-    const std::size_t bytes = encode(json, merged).size();
-    if (bytes <= bytes_max || bytes <= encode(json, *this).size()) return std::nullopt;
-    return "it would exceed " + std::to_string(bytes_max / 1024) + " KiB; divide the data among several keys";
-  }
-
-  Any value() const {
-    if (kind == Kind::counter) return Any::of(count);
-    if (kind == Kind::set) {
-      std::vector<std::string> elements;
-      for (const auto& [name, versions] : entries) elements.push_back(name);
-      return Any::of(elements);
-    }
-    std::map<std::string, Any> values;
-    for (const auto& [name, versions] : entries)  // a tie goes to the first, which is the lowest writer
-      values[name] = std::ranges::max_element(versions, {}, time_of)->second.value;
-    return kind == Kind::map ? Any::of(values) : values[""];
-  }
-
- private:
-  static std::int64_t time_of(const Versions::value_type& version) { return version.second.time_us; }
 };
 
 }  // namespace shoal::distributed_data

@@ -16,12 +16,15 @@
 #include "shoal/json.hpp"
 #include "shoal/shoal.hpp"
 #include "subscriptions.hpp"
+#include "view.hpp"
 
 namespace shoal::distributed_data {
 namespace {
 
 constexpr std::size_t key_bytes_max = 255;  // a key is also the name of a timer
-constexpr std::size_t contents_bytes_max = 128 * 1024;
+// A value and a delta must each fit into a message.
+constexpr std::size_t value_bytes_max = 896 * 1024;
+constexpr std::size_t delta_bytes_max = 960 * 1024;
 constexpr std::size_t backlogs_max = 10'000;
 constexpr Milliseconds resend_pause{1'000};
 
@@ -42,17 +45,26 @@ bool is_shallow(const Any& value) {
   }
 }
 
+std::size_t json_bytes(const Delta& delta) {
+  std::size_t bytes = 0;
+  for (const auto& [name, edit] : delta.edits) {
+    bytes += distributed_data::json_bytes(name) + version_overhead_bytes * (1 + edit.seen.size());
+    if (edit.version) bytes += distributed_data::json_bytes(*edit.version);
+  }
+  return bytes;
+}
+
 // Adds an update to the delta, whose sequence number is already that of the update. `base` is the writer's
 // view without this delta.
-void record(Delta& delta, const Update& update, const Contents& base, std::int64_t time_us) {
+void record(Delta& delta, const Update& update, const View& base, std::int64_t time_us) {
   if (delta.kind == Kind::counter) {
     delta.amount = wrapping_sum(delta.amount, update.amount);
     return;
   }
   const std::string name = delta.kind == Kind::register_ ? "" : update.name;
   Edit edit;
-  if (const auto found = base.entries.find(name); found != base.entries.end()) {
-    for (const auto& [writer, version] : found->second) edit.seen[writer] = version.sequence;
+  if (const Contents::Versions* versions = base.find(name)) {
+    for (const auto& [writer, version] : *versions) edit.seen[writer] = version.sequence;
   }
   if (update.operation != Operation::remove && update.operation != Operation::erase)
     edit.version = Version{delta.sequence, time_us, delta.kind == Kind::set ? Any{} : update.value};
@@ -68,18 +80,18 @@ struct Worker {
   Subscriptions subscriptions;
   SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions)
 
-  static AllowList configure(const Config& config) { return config.as<AllowList>(json); }
+  static Settings configure(const Config& config) { return config.as<Settings>(json); }
 
   void on(Context& ctx, const Update& update) {
     if (!check_key(ctx, update.key)) return;
     if (const auto refusal = try_update(ctx, update))
       return ctx.dead_letter("the key " + update.key + " was not updated: " + *refusal);
     advance(ctx, update.key);
-    if (ctx.expects_reply()) ctx.reply(value_of(ctx, update.key));
+    if (ctx.expects_reply()) reply(ctx, value_of(ctx, update.key));
   }
 
   void on(Context& ctx, const Get& get) const {
-    if (check_key(ctx, get.key)) ctx.reply(value_of(ctx, get.key));
+    if (check_key(ctx, get.key)) reply(ctx, value_of(ctx, get.key));
   }
 
   void on(Context& ctx, const Subscribe& request) {
@@ -87,7 +99,7 @@ struct Worker {
     const Value current = value_of(ctx, request.key);
     if (const auto refusal = subscriptions.add(ctx, request, current))
       return ctx.dead_letter("the key " + request.key + " was not subscribed: " + *refusal);
-    ctx.reply(current);
+    reply(ctx, current);
   }
 
   void on(Context&, const Unsubscribe& request) { subscriptions.remove(request); }
@@ -121,6 +133,16 @@ struct Worker {
     return false;
   }
 
+  // Concurrent updates may have grown a value beyond the size of a message.
+  static void reply(Context& ctx, const Value& value) {
+    try {
+      ctx.reply(value);
+    } catch (const EffectError&) {
+      ctx.reply_error("the value of the key " + value.key + " is too large to show: remove some of it",
+                      Status::too_large);
+    }
+  }
+
   static bool is_pending(Context& ctx, const std::string& key, const Delta& sent) {
     const Key* replica = ctx.read<Key>(Key::type, key);
     return !sent.empty() && (replica == nullptr || !replica->includes(sent));
@@ -135,20 +157,20 @@ struct Worker {
   }
 
   // The view without `Backlog::next`.
-  Contents base_of(Context& ctx, const std::string& key) const {
+  View base_of(Context& ctx, const std::string& key) const {
+    static const Contents none;
     const Key* replica = ctx.read<Key>(Key::type, key);
-    Contents contents = replica != nullptr ? replica->contents : Contents{};
+    View view(replica != nullptr ? replica->contents : none);
     const auto found = backlogs.find(key);
-    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent))
-      contents.merge(found->second.sent);
-    return contents;
+    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent)) view.merge(found->second.sent);
+    return view;
   }
 
   Value value_of(Context& ctx, const std::string& key) const {
-    Contents view = base_of(ctx, key);
+    View view = base_of(ctx, key);
     const auto found = backlogs.find(key);
     if (found != backlogs.end()) view.merge(found->second.next);
-    return {key, view.kind, view.value(), found == backlogs.end()};
+    return {key, view.kind(), view.value(), found == backlogs.end()};
   }
 
   // Returns the reason if the update is refused.
@@ -165,15 +187,17 @@ struct Worker {
     if (!is_shallow(update.value)) return "the value has more than 24 levels of nesting";
     if (writer == 0) writer = ctx.random()() ^ static_cast<WriterId>(ctx.now().time_since_epoch().count());
 
-    const Contents base = base_of(ctx, update.key);
-    const Delta earlier = found != backlogs.end() ? found->second.next : Delta{};
-    Contents view = base;
-    view.merge(earlier);
+    const View base = base_of(ctx, update.key);
+    View view = base;
+    if (found != backlogs.end()) view.merge(found->second.next);
     const auto now = std::chrono::floor<std::chrono::microseconds>(ctx.now()).time_since_epoch();
     Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind};
     record(alone, update, view, now.count());
-    if (auto refusal = view.refusal_of(alone, contents_bytes_max)) return refusal;
-    if (std::int64_t sum = 0; __builtin_add_overflow(view.count, alone.amount, &sum))
+    const Limits limits{ctx.settings<Settings>().key_kib_max * 1024, value_bytes_max};
+    if (auto refusal = view.refusal_of(alone, limits)) return refusal;
+    if (found != backlogs.end() && json_bytes(found->second.next) + json_bytes(alone) > delta_bytes_max)
+      return "too many of its updates are waiting to be synchronized; try again, or run `shoal why`";
+    if (std::int64_t sum = 0; __builtin_add_overflow(view.count(), alone.amount, &sum))
       return "the counter would overflow";
 
     Delta& next = backlogs[update.key].next;

@@ -12,6 +12,7 @@
 
 #include "contents.hpp"
 #include "shoal/shoal.hpp"
+#include "view.hpp"
 
 namespace shoal::distributed_data {
 
@@ -22,8 +23,8 @@ inline void warn_of_loss(const Context& ctx, std::string_view key, const std::st
 
 struct Key {
   static constexpr char type[] = "distributed-data-key";
-  // Has room for three hosts that fill the key concurrently, and stays below a replica's 512 KiB.
-  static constexpr std::size_t bytes_max = 448 * 1024;
+  // Leaves room for hosts that fill the key concurrently, and stays below a replica's 8 MiB.
+  static constexpr Limits limits{7'680 * 1024, SIZE_MAX};
   static constexpr std::size_t writers_max = 256;
 
   Contents contents{};
@@ -46,7 +47,7 @@ struct Key {
     std::erase_if(writers, [&](const auto& last) { return last.first == delta.writer; });
     if (writers.size() >= writers_max) writers.erase(writers.begin());
     writers.emplace_back(delta.writer, delta.sequence);
-    if (const auto refusal = contents.refusal_of(delta, bytes_max))
+    if (const auto refusal = View(contents).refusal_of(delta, limits))
       return warn_of_loss(ctx, ctx.id(), *refusal);
     contents.merge(delta);
   }

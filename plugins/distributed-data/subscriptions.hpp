@@ -11,17 +11,11 @@
 #include <tuple>
 #include <utility>
 
+#include "settings.hpp"
 #include "shoal/distributed_data.hpp"
 #include "shoal/shoal.hpp"
 
 namespace shoal::distributed_data {
-
-// Without this list, whoever may call the worker could send a message to any entity.
-struct AllowList {
-  std::set<std::string> allow;  // TYPE/MESSAGE
-  SHOAL_FIELDS(AllowList, allow)
-  SHOAL_DEFAULTED(AllowList, allow)
-};
 
 class Subscriptions {
  public:
@@ -78,7 +72,7 @@ class Subscriptions {
 
   static std::optional<std::string> tell(Context& ctx, const Subscriber& to, const Value& current) {
     const auto& [type, id, message] = to;
-    if (!ctx.settings<AllowList>().allow.contains(type + "/" + message))
+    if (!ctx.settings<Settings>().allow.contains(type + "/" + message))
       return "add \"" + type + "/" + message + "\" to types.distributed-data.config.allow";
     try {
       ctx.tell({type, id}, message, current);

@@ -6,6 +6,7 @@ import os
 import pathlib
 import tempfile
 import unittest
+import uuid
 
 from cluster_hosts import PATIENT, Cluster
 from distributed_data import KEY_TYPE, MODULE, SHARDS, TABLES, DataCase
@@ -70,11 +71,11 @@ class DistributedData(DataCase):
 
     def test_bad_updates_leave_the_other_keys_alone(self):
         a, b, _ = self.hosts
-        self.update(a, "full", "put", name="x", value="x" * 127 * 1024)
-        self.wait_agreed(self.hosts, "full", {"x": "x" * 127 * 1024})
+        self.update(a, "full", "put", name="x", value="x" * 895 * 1024)
+        self.wait_agreed(self.hosts, "full", {"x": "x" * 895 * 1024})
         for fields, words in [
             ({"operation": "increment"}, "its kind is"),
-            ({"operation": "put", "name": "y", "value": "y" * 1024}, "128 KiB"),
+            ({"operation": "put", "name": "y", "value": "y" * 1024}, "896 KiB"),
         ]:
             code, problem = b.ask("distributed-data", "0", "update", {"key": "full", **fields})
             self.assertEqual(422, code, problem)
@@ -85,6 +86,21 @@ class DistributedData(DataCase):
         self.assertIn("without a version", out + error)
         self.update(b, "fine", "assign", value={"any": ["json"]})
         self.wait_agreed(self.hosts, "fine", {"any": ["json"]})
+
+    def test_a_set_holds_twenty_thousand_uuids(self):
+        a, b, _ = self.hosts
+        names = sorted(str(uuid.uuid4()) for _ in range(21_398))  # one fewer than the default allows
+        version = {"sequence": 1, "time_us": 1, "value": None}
+        for number in range(0, len(names), 7_000):
+            edits = {name: {"seen": {}, "version": version} for name in names[number : number + 7_000]}
+            delta = {"writer": 1, "sequence": number + 1, "kind": "set", "amount": 0, "edits": edits}
+            self.assertLess(a.ask(KEY_TYPE, "sessions", "merge", delta)[0], 300)
+        self.wait_agreed(self.hosts, "sessions", names)
+        self.update(b, "sessions", "add", name="z" * 36)
+        self.wait_agreed(self.hosts, "sessions", [*names, "z" * 36])
+        code, problem = b.ask("distributed-data", "0", "update", {"key": "sessions", "operation": "add", "name": "y"})
+        self.assertEqual(422, code, problem)
+        self.assertIn("types.distributed-data.config.key_kib_max", problem["detail"])
 
     def test_an_erased_key_can_be_used_again_with_another_kind(self):
         a, b, _ = self.hosts

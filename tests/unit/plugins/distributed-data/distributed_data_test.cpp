@@ -112,7 +112,7 @@ TEST_F(DistributedData, BadUpdatesAreRefusedAndKeepThePendingOnes) {
   expect_refusal(a.update(Update::add("k", "x")), R"(its kind is "counter", not "set")");
   expect_refusal(a.update(Update::increment("")), "1 to 255 bytes");
   expect_refusal(a.ask("get", Get{std::string(256, 'k')}), "1 to 255 bytes");
-  expect_refusal(a.update(Update::assign("large", std::string(128 * 1024, 'x'))), "128 KiB");
+  expect_refusal(a.update(Update::assign("large", std::string(896 * 1024, 'x'))), "896 KiB");
   const auto deep = decode<Any>(json, std::string(25, '[') + std::string(25, ']'));
   expect_refusal(a.update(Update::assign("deep", deep)), "24 levels");
   EXPECT_TRUE(a.ask("changed", Change{key_type, ""}).ok());
@@ -141,17 +141,28 @@ TEST_F(DistributedData, OfTwoConcurrentKindsTheFirstToBeMergedWins) {
 }
 
 TEST_F(DistributedData, ConcurrentUpdatesMayOverfillAKeyWhichCanThenOnlyShrink) {
-  const std::string large(120 * 1024, 'x');
-  for (std::uint64_t number = 0; number < 4; ++number) {
+  const std::string large(890 * 1024, 'x');
+  for (std::uint64_t number = 0; number < 9; ++number) {
     TestHost host(10 + number);
     ASSERT_TRUE(host.update(Update::put("k", std::to_string(number), large)).ok());
     keys.tell("k", "merge", host.outbox.at(0).body);
-    EXPECT_EQ(keys.log().size(), number < 3 ? 0U : 1U);
+    EXPECT_EQ(keys.log().size(), number < 8 ? 0U : 1U);
   }
-  a.synchronize(keys, "k");
-  expect_refusal(a.update(Update::put("k", "more", 1)), "128 KiB");
-  for (const char* name : {"0", "1", "2"}) EXPECT_TRUE(a.update(Update::erase("k", name)).ok());
+  a.receive_replica("k", keys.describe("k"));
+  expect_refusal(a.update(Update::put("k", "more", 1)), "896 KiB");
+  for (int number = 0; number < 8; ++number)
+    EXPECT_TRUE(a.update(Update::erase("k", std::to_string(number))).ok());
   agree_on("{}");
+}
+
+TEST_F(DistributedData, TheUpdatesThatWaitFitIntoOneMessage) {
+  const auto name_of = [](char letter) { return std::string(400 * 1024, letter); };
+  for (const char letter : {'p', 'q'}) a.update(Update::add("k", name_of(letter)));
+  a.synchronize(keys, "k");
+  a.update(Update::add("k", "in flight"));
+  for (const char letter : {'p', 'q'}) EXPECT_TRUE(a.update(Update::remove("k", name_of(letter))).ok());
+  expect_refusal(a.update(Update::add("k", name_of('r'))), "waiting to be synchronized");
+  agree_on(R"(["in flight"])");
 }
 
 TEST_F(DistributedData, TheKeysThatWaitAreBounded) {
