@@ -60,6 +60,7 @@
 #include "host/services/http_ports.hpp"
 #include "host/services/outputs.hpp"
 #include "host/services/start_check.hpp"
+#include "host/services/worker_drain.hpp"
 #include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/storage/journal.hpp"
@@ -134,6 +135,7 @@ class Host {
   int stop();
   void drain_ingress();
   void close_ingress(steady_clock::time_point deadline);
+  void drain_workers(steady_clock::time_point deadline);
   void leave(steady_clock::time_point deadline);
   std::string leave_blocker() const;
   void wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
@@ -196,6 +198,7 @@ class Host {
   std::unique_ptr<control::HostParts> parts_;
   std::optional<control::OtherMembers> other_members_;
   std::optional<control::CrashNotifier> crash_notifier_;
+  std::optional<control::WorkerDrain> workers_;  // set at shutdown, if local workers have to be drained
 };
 
 Result<void> Host::start() {
@@ -729,7 +732,7 @@ int Host::wait(const MoveShards& move_shards) {
 
 // Shuts down in this order:
 //   1. Fail the readiness probe, drain and close the ingress, and stop accepting commands.
-//   2. Hand over the shards and leave the cluster.
+//   2. Drain the local workers, hand over the shards, drain the workers again, and leave the cluster.
 //   3. Stop accepting asks and source records.
 //   4. Finish, acknowledge and commit the work in flight.
 //   5. Pass the final offsets to the modules that store offsets, and leave the consumer groups.
@@ -747,6 +750,7 @@ int Host::stop() {
   const auto deadline = steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms);
   close_ingress(deadline);
   enter(application::HostPhase::leaving);
+  drain_workers(deadline);
   leave(deadline);
   parts_->refuses_messages = true;
   if (sharding_) sharding_->stop();
@@ -798,6 +802,24 @@ void Host::drain_ingress() {
                              steady_clock::now() + std::chrono::milliseconds(config_.ingress.drain_ms));
   if (stop_ == control::ControlLoop::End::signal) force_stop("the ingress to drain");
   stop_ = control::ControlLoop::End::condition;
+}
+
+// The first round precedes the handover, because no shard may be left to receive the workers' messages if all
+// hosts stop at once. The second covers what this host's entities have sent to the workers meanwhile. In a
+// cluster, `leave` runs it.
+void Host::drain_workers(steady_clock::time_point deadline) {
+  if (has_left() || !workers_.emplace(*lanes_, types_).has_workers()) return workers_.reset();
+  (cluster_ ? parts_->refuses_local_messages : parts_->refuses_messages) = true;
+  if (!cluster_ && sources_) {
+    for (const engine::SourceIndex source : sources_->indexes()) lanes_->hold_source(source);
+  }
+  for (int rounds = cluster_ ? 1 : 2; rounds > 0; --rounds) {
+    const auto now = steady_clock::now();
+    workers_->begin(now + (deadline - now) / 4);
+    wait_for([this] { return workers_->unconfirmed() + " to drain"; },
+             [this] { return workers_->has_ended(); }, deadline);
+  }
+  if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
 }
 
 void Host::close_ingress(steady_clock::time_point deadline) {
@@ -869,7 +891,11 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   });
   signal_guard_.reset();
   enter(application::HostPhase::stopped);
-  const int code = exit_code_of_cluster();
+  int code = exit_code_of_cluster();
+  if (const std::string worker = workers_ ? workers_->unconfirmed() : ""; !worker.empty()) {
+    spdlog::error("{} has not drained, so work that it has accepted may be lost", worker);
+    code = process::exit_failed;
+  }
   const auto end = [this](const char* name, auto& part) {
     guard_->enter(name);
     part.reset();
@@ -923,12 +949,21 @@ void Host::leave(steady_clock::time_point deadline) {
   using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;
   spdlog::info("stopping: leaving the cluster");
+  if (workers_) sharding_->delay_parting(true);
   has_joined() ? cluster_->begin_leave() : cluster_->leave();
   const auto what = [this] { return leave_blocker(); };
+  bool is_draining = false;
+  const auto is_over = [&] {
+    if (workers_ && sharding_->view()->running() == 0 && !std::exchange(is_draining, true)) {
+      const auto now = steady_clock::now();
+      workers_->begin(now + (deadline - now) / 4);
+    }
+    if (is_draining && workers_->has_ended()) sharding_->delay_parting(false);
+    return has_left();
+  };
   const auto leaves_within_one_part_in = [&](int parts) {
     const auto now = steady_clock::now();
-    wait_for(
-        what, [this] { return has_left(); }, now + (deadline - now) / parts);
+    wait_for(what, is_over, now + (deadline - now) / parts);
     if (stop_ == End::signal) force_stop(late_step_);
     return std::exchange(stop_, End::condition) == End::condition;
   };
@@ -949,6 +984,7 @@ std::string Host::leave_blocker() const {
   const std::size_t closing = view->count(sharding::Phase::closing);
   if (closing > 0) return fmt::format("{} shards to close", closing);
   if (view->running() > 0) return fmt::format("the coordinator to reassign {} shards", view->running());
+  if (workers_ && !workers_->has_ended()) return workers_->unconfirmed() + " to drain";
   return "the cluster to confirm the leave";
 }
 

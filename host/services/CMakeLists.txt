@@ -10,5 +10,6 @@ shoal_library(shoal_services PRECOMPILED lanes
     outputs.cpp
     shard_directory.cpp
     start_check.cpp
+    worker_drain.cpp
   LINKS shoal_http shoal_loading shoal_node shoal_storage)
 target_link_libraries(shoal_services PRIVATE nlohmann_json::nlohmann_json)

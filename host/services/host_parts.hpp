@@ -42,6 +42,7 @@ struct HostParts {
   ShardDirectory::UseStrategy use_strategy;
 
   std::atomic<bool> refuses_messages{false};  // the shutdown has gone so far that no ask or tell is accepted
+  std::atomic<bool> refuses_local_messages{false};  // the same for local types, whose workers are draining
   HostHealth health{config.get()->node.name};
   ShardDirectory shards{{&config, &lanes, &types, &loading, sharding, &health.issue_log(), use_strategy}};
   management::RouteTable routes{shards};

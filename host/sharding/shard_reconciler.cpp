@@ -164,7 +164,7 @@ void ShardReconciler::observe(std::int64_t now_ms) {
 // Waits until the lanes of a leaving host have flushed their messages. If all shards close without a
 // handover, the messages have no destination, so there is no wait.
 void ShardReconciler::part(std::int64_t now_ms) {
-  if (has_parted_ || !sharding_.may_leave()) return;
+  if (has_parted_ || is_parting_delayed_ || !sharding_.may_leave()) return;
   if (!parts_until_ms_) {
     parts_until_ms_ = now_ms + options_.config.handover_timeout_ms;
     owes_homes_ = true;

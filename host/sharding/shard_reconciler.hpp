@@ -91,6 +91,8 @@ class ShardReconciler {
   }
   // Lets the shards of this leaving host move without waiting any longer for their new homes to read ahead.
   void end_warm_ups() { sharding_.end_warm_ups(); }
+  // While this is set, a leaving host that has no shards left still exchanges messages with the members.
+  void delay_parting(bool is_delayed) { is_parting_delayed_ = is_delayed; }
   // Closes all shards without an orderly handover to other hosts, and opens no more shards.
   void close_all() { sharding_.region().close_all(); }
   // Submits an admin request for the coordinator; `take_replies` later returns the reply. After a `step`, the
@@ -151,6 +153,7 @@ class ShardReconciler {
   std::int64_t next_observation_ms_ = 0;
   std::set<cluster::Uid> broken_links_;  // as last sent to the lanes
 
+  bool is_parting_delayed_ = false;
   std::optional<std::int64_t> parts_until_ms_;
   bool has_parted_ = false;
 

@@ -165,6 +165,11 @@ void ShardingThread::end_warm_ups() {
   alarm_->ring();
 }
 
+void ShardingThread::delay_parting(bool is_delayed) {
+  is_parting_delayed_ = is_delayed;
+  alarm_->ring();
+}
+
 void ShardingThread::close_all() {
   closes_all_ = true;
   alarm_->ring();
@@ -193,6 +198,7 @@ void ShardingThread::run() {
     for (auto& [id, request] : requests_->take()) reconciler_->request(id, std::move(request));
     if (ends_warm_ups_) reconciler_->end_warm_ups();
     if (closes_all_) reconciler_->close_all();
+    reconciler_->delay_parting(is_parting_delayed_);
     reconciler_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
     {
       const std::lock_guard lock(mutex_);

@@ -81,6 +81,8 @@ class ShardingThread {
   void set_settled_revision(std::uint64_t revision);
   // See ShardReconciler::end_warm_ups. [any-thread]
   void end_warm_ups();
+  // See ShardReconciler::delay_parting. [any-thread]
+  void delay_parting(bool is_delayed);
   // Closes all shards without an orderly handover to other hosts. [any-thread]
   void close_all();
   // Stops sending commands and shard assignments to the lanes. The lanes still receive messages as long as
@@ -104,6 +106,7 @@ class ShardingThread {
   std::unique_ptr<ShardReconciler> reconciler_;
   std::atomic<bool> ends_warm_ups_{false};
   std::atomic<bool> closes_all_{false};
+  std::atomic<bool> is_parting_delayed_{false};
   std::atomic<bool> is_stopping_{false};
 
   mutable std::mutex mutex_;  // guards the next four members

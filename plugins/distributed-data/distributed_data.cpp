@@ -3,13 +3,16 @@
 
 #include "shoal/distributed_data.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "contents.hpp"
 #include "key.hpp"
@@ -26,13 +29,21 @@ constexpr std::size_t key_bytes_max = 255;  // a key is also the name of a timer
 constexpr std::size_t value_bytes_max = 896 * 1024;
 constexpr std::size_t delta_bytes_max = 960 * 1024;
 constexpr std::size_t backlogs_max = 10'000;
+constexpr std::size_t drains_max = 16;
 constexpr Milliseconds resend_pause{1'000};
 
 // The updates of one key that this host's replica may not include yet.
 struct Backlog {
-  Delta sent;  // is repeated unchanged until the replica includes it
-  Delta next;  // collects the updates meanwhile
-  SHOAL_FIELDS(Backlog, sent, next)
+  Delta sent{};                    // is repeated unchanged until the replica includes it
+  Delta next{};                    // collects the updates meanwhile
+  std::uint64_t synchronized = 0;  // the replica includes the key's updates up to this sequence number
+  SHOAL_FIELDS(Backlog, sent, next, synchronized)
+  SHOAL_DEFAULTED(Backlog, synchronized)
+};
+
+// The message with which a host that stops waits for the updates so far.
+struct Drain {
+  SHOAL_FIELDS(Drain)
 };
 
 // Whether a value can still be decoded inside a delta or a state: codecs accept 32 levels of nesting.
@@ -78,9 +89,16 @@ struct Worker {
   std::uint64_t sequence = 0;
   std::map<std::string, Backlog> backlogs;
   Subscriptions subscriptions;
-  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions)
+  std::vector<std::pair<std::uint64_t, ReplyToken>> drains;  // with the sequence numbers that they wait for
+  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains)
+  SHOAL_DEFAULTED(Worker, drains)
 
-  static Settings configure(const Config& config) { return config.as<Settings>(json); }
+  static Settings configure(const Config& config) {
+    Settings settings = config.as<Settings>(json);
+    if (settings.key_kib_max < 1 || settings.key_kib_max > 6'144)
+      throw std::invalid_argument("key_kib_max must be from 1 to 6144");
+    return settings;
+  }
 
   void on(Context& ctx, const Update& update) {
     if (!check_key(ctx, update.key)) return;
@@ -105,6 +123,13 @@ struct Worker {
   void on(Context&, const Unsubscribe& request) { subscriptions.remove(request); }
 
   void on(Context& ctx, const Change& change) { advance(ctx, change.id); }
+
+  void on(Context& ctx, const Drain&) {
+    if (!ctx.expects_reply()) return;
+    if (drains.size() == drains_max) drains.erase(drains.begin());
+    drains.emplace_back(sequence, ctx.reply_token());
+    answer_drains(ctx);
+  }
 
   // Only the replica confirms a delta. If a reply did, the view would go back until the replica caught up.
   void on_reply(Context& ctx, const Reply& reply) const {
@@ -200,7 +225,7 @@ struct Worker {
     if (std::int64_t sum = 0; __builtin_add_overflow(view.count(), alone.amount, &sum))
       return "the counter would overflow";
 
-    Delta& next = backlogs[update.key].next;
+    Delta& next = backlogs.try_emplace(update.key, Backlog{.synchronized = sequence - 1}).first->second.next;
     if (next.kind != alone.kind) {
       if (!next.empty()) warn_of_loss(ctx, update.key, "another host has given it another kind");
       next = {.writer = writer, .kind = alone.kind};
@@ -210,18 +235,29 @@ struct Worker {
     return std::nullopt;
   }
 
+  void answer_drains(Context& ctx) {
+    std::erase_if(drains, [&](const auto& drain) {
+      const auto is_done = [&](const auto& backlog) { return backlog.second.synchronized >= drain.first; };
+      if (!std::ranges::all_of(backlogs, is_done)) return false;
+      ctx.reply_to(drain.second, Drain{});
+      return true;
+    });
+  }
+
   // Sends the next delta once the replica includes the previous one, and tells the subscribers of any change.
   // This does not wait for a timer, because timers stop when the host begins to shut down.
   void advance(Context& ctx, const std::string& key) {
     const auto found = backlogs.find(key);
     if (found != backlogs.end() && !is_pending(ctx, key, found->second.sent)) {
       Backlog& backlog = found->second;
+      backlog.synchronized = std::max(backlog.synchronized, backlog.sent.sequence);
       backlog.sent = std::exchange(backlog.next, {});
       if (backlog.sent.empty()) {
         backlogs.erase(found);
       } else {
         send(ctx, key, backlog.sent);
       }
+      answer_drains(ctx);
     }
     if (subscriptions.has(key)) subscriptions.notify(ctx, value_of(ctx, key));
   }
@@ -238,5 +274,6 @@ SHOAL_MODULE("distributed-data", "1.0.0",
                  .on<data::Get, data::Value>("get", shoal::json)
                  .on<data::Subscribe, data::Value>("subscribe", shoal::json)
                  .on<data::Unsubscribe, void>("unsubscribe", shoal::json)
+                 .on<data::Drain, data::Drain>("shoal.drain", shoal::json)
                  .on<shoal::Change, void>("changed", shoal::json),
              shoal::entity<data::Key>(data::Key::type).on<data::Delta, void>("merge", shoal::json))

@@ -26,7 +26,9 @@ EntityCalls::EntityCalls(HostParts& host) : host_(host) {
 }
 
 Result<engine::Catalogue::Entry> EntityCalls::find_receiver(const std::string& type) const {
-  if (host_.refuses_messages) return error(ErrorCode::unavailable, "the host is shutting down");
+  const auto open = host_.refuses_local_messages ? host_.types.find(type) : nullptr;
+  if (host_.refuses_messages || (open != nullptr && open->is_local))
+    return error(ErrorCode::unavailable, "the host is shutting down");
   auto entry = host_.types.known(type);
   if (!entry) {
     const std::string learns = foreign_types_.issue(type);
