@@ -21,10 +21,11 @@ const measures = new Map([
 
 const measureOf = (route) => (measures.has(route.by) ? route.by : "lag");
 
-function headline({ issues, issues_omitted, unanswered, hosts, types }, isStale) {
+function headline({ issues, issues_omitted, unanswered, hosts, types, totals: now }, isStale) {
   const sum = (name) => types.reduce((total, type) => total + type[name], 0);
   const issueCount = issues.length + issues_omitted;
   let [tone, title] = ["ok", "No issues"];
+  if (now.dead_letters > 0) [tone, title] = ["warning", `Rejecting ${rate(now.dead_letters, "inputs")}`];
   if (unanswered.length > 0)
     [tone, title] = ["warning", `No reply from ${plural(unanswered.length, "host")}`];
   if (issueCount > 0) [tone, title] = [issues[0].severity, plural(issueCount, "issue")];

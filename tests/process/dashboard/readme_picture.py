@@ -38,7 +38,7 @@ def main():
         browser.open(f"{url}#/?by=work")
         while "last 2 min" not in browser.text():
             demo.expect(r"\rdone ")
-        browser.wait_for("(5 %)", "No issues")
+        browser.wait_for("(5 %)")
         picture = Image.open(io.BytesIO(browser.picture())).convert("RGB")
         demo.type("q")
         demo.expect("nothing is left behind")
