@@ -52,6 +52,10 @@ void put(LateRecords& slot, Parsed&& value) {
   slot = std::get<std::string>(value) == "run" ? LateRecords::run : LateRecords::refuse;
 }
 
+void put(IdlePartitions& slot, Parsed&& value) {
+  slot = std::get<std::string>(value) == "exclude" ? IdlePartitions::exclude : IdlePartitions::clock;
+}
+
 void put(Durability& slot, Parsed&& value) {
   const std::string& text = std::get<std::string>(value);
   slot = text == "state" ? Durability::state : text == "events" ? Durability::events : Durability::none;

@@ -210,12 +210,10 @@ Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, 
   if (kafka::fitting_partitioners(keys).size() <= 1) return success();
   verdict.problems.push_back(
       fmt::format("topic {0} has too few keys to show how its producers map keys to partitions, and the "
-                  "durable type {1} would "
-                  "keep a guess for good: set types.{1}.partitioner to \"murmur2{2}\" for the Java client, "
-                  "Kafka Streams, Kafka "
-                  "Connect and Shoal, to \"crc32{2}\" for librdkafka (kcat, and Confluent's clients for "
-                  "Python, Go and .NET), or "
-                  "to \"fnv1a{2}\" for Sarama",
+                  "durable type {1} would keep a guess for good: set types.{1}.partitioner to \"murmur2{2}\" "
+                  "for the Java client, Kafka Streams, Kafka Connect and Shoal, to \"crc32{2}\" for "
+                  "librdkafka (kcat, and Confluent's clients for Python, Go and .NET), or to \"fnv1a{2}\" "
+                  "for Sarama",
                   topics.begin()->first, type, *suffix));
   return success();
 }

@@ -5,6 +5,7 @@
 // is ever skipped silently. [sources]
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>

@@ -223,7 +223,8 @@ class FileJournal final : public Journal {
     if (const Result<void> admitted = memory.admit(found); !admitted)
       return error(ErrorCode::bad_config, admitted.error().message);
     SHOAL_TRY(lock, JournalLock::take(directory_, config_));
-    memory.copy_to(memories_directory(directory_) / (journal::hex(journal::crc32c(config_.node.name), 8) + ".memory"));
+    memory.copy_to(memories_directory(directory_) /
+                   (journal::hex(journal::crc32c(config_.node.name), 8) + ".memory"));
     return std::unique_ptr<ShardLogs>(
         std::make_unique<FileShardLogs>(directory_, std::move(lock), owner, budget, memory.logs()));
   }

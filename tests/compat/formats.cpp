@@ -117,6 +117,10 @@ void print_records() {
   effects.sources = newest;
   if (cluster::active_version() >= 2)
     sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
+}
+
+void print_kafka_message() {
+  using namespace journal;
   std::string message = std::string(kafka_head_bytes, '\0') + write_record(CheckpointBegin{});
   seal_kafka_message({KafkaMessageKind::records,
                       {},
@@ -464,6 +468,7 @@ int main(int count, char** arguments) {
   SHOAL_ASSERT(count == 2);
   cluster::activate(static_cast<cluster::Version>(std::stoul(arguments[1])));
   print_records();
+  print_kafka_message();
   print_files();
   print_membership();
   print_transport();

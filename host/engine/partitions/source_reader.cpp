@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::milliseconds commit_retry{1'000};
 constexpr std::chrono::milliseconds unchanged_timeout{1'000};  // for a final commit of unchanged offsets
-constexpr std::uint32_t replica_patience_ticks = 30;
+constexpr std::uint32_t replica_timeout_ticks = 30;
 
 std::string name_of(const PartitionPlan& plan) {
   return plan.topic + "/" + std::to_string(plan.partition.value);
@@ -279,7 +279,7 @@ void SourceReader::tick(Clock::time_point now) {
     }
     partition->counters().blocker.store(blockers(*partition).first(), std::memory_order_relaxed);
     if (!partition->is_assigned()) continue;
-    if (!batch_is_out_ && partition->starved_ticks() >= replica_patience_ticks)
+    if (!batch_is_out_ && partition->starved_ticks() >= replica_timeout_ticks)
       consumer_->fetch_from_leader(partition->slot());
     partition->counters().avoided_replica.store(consumer_->avoided_replica(partition->slot()),
                                                 std::memory_order_relaxed);

@@ -358,7 +358,8 @@ class Context {
     set_reminder(name, std::chrono::ceil<Milliseconds>(now()) + delay, then);
   }
   template <class Duration, class Payload = NoPayload>
-  void set_reminder(std::string_view name, std::chrono::sys_time<Duration> due, const Then<Payload>& then = {}) {
+  void set_reminder(std::string_view name, std::chrono::sys_time<Duration> due,
+                    const Then<Payload>& then = {}) {
     set_reminder(name, ReminderSchedule{due}, then);
   }
   void cancel_reminder(std::string_view name) {

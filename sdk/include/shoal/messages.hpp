@@ -120,7 +120,8 @@ struct TimerSchedule {
 struct DueTime : Timestamp {
   constexpr DueTime() = default;
   template <class Duration>
-  constexpr DueTime(std::chrono::sys_time<Duration> time) : Timestamp(std::chrono::ceil<Milliseconds>(time)) {}
+  constexpr DueTime(std::chrono::sys_time<Duration> time)
+      : Timestamp(std::chrono::ceil<Milliseconds>(time)) {}
 };
 
 // When a reminder fires.

@@ -98,7 +98,8 @@ class DistributedData(DataCase):
         self.wait_agreed(self.hosts, "sessions", names)
         self.update(b, "sessions", "add", name="z" * 36)
         self.wait_agreed(self.hosts, "sessions", [*names, "z" * 36])
-        code, problem = b.ask("distributed-data", "0", "update", {"key": "sessions", "operation": "add", "name": "y"})
+        update = {"key": "sessions", "operation": "add", "name": "y"}
+        code, problem = b.ask("distributed-data", "0", "update", update)
         self.assertEqual(422, code, problem)
         self.assertIn("types.distributed-data.config.key_kib_max", problem["detail"])
 

@@ -124,9 +124,9 @@ TEST_F(ExpiryPart, ABacklogDelaysExpiryEvenWhileTheMemoryForRowsIsFull) {
 TEST_F(ExpiryPart, AShardWaitsForTheBacklogOfOtherShards) {
   open();
   run("a1", "x");
-  expiry_.set_horizon(type_number, now_ns_ / ns_per_ms + hour_ms);
+  expiry_.set_horizon(type_, now_ns_ / ns_per_ms + hour_ms);
   EXPECT_EQ(expired_after(2 * hour_ms), 0U);
-  expiry_.set_horizon(type_number, now_ns_ / ns_per_ms);
+  expiry_.set_horizon(type_, now_ns_ / ns_per_ms);
   EXPECT_EQ(expired_after(100), 1U);
 }
 
