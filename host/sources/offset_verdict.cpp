@@ -24,17 +24,15 @@ std::string seek_step(const std::string& source, const std::map<std::string, Off
   for (const auto& [partition, offset] : targets)
     options += fmt::format("--to {}={} ", partition, offset.value);
   return fmt::format(
-      "to keep the states and continue with the first new record, run 'shoal source pause {0}', 'shoal "
-      "source "
-      "seek {0} {1}--yes' and 'shoal source resume {0}'",
+      "to keep the states and continue with the first new record, run 'shoal source pause {0}', "
+      "'shoal source seek {0} {1}--yes' and 'shoal source resume {0}'",
       source, options);
 }
 
 std::string reset_step(const std::string& source) {
   return fmt::format(
       "if the topic has the old records again, restore it as it was and restart the host, or erase the "
-      "states "
-      "with 'shoal source seek {} --to earliest --reset-state' instead",
+      "states with 'shoal source seek {} --to earliest --reset-state' instead",
       source);
 }
 

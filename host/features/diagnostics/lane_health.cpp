@@ -32,7 +32,6 @@ void add_request_window_warning(const engine::OpenType& type, std::vector<manage
                     .type = type.name});
 }
 
-// `resident_bytes` is the memory of the host's rows and reminders that cannot be evicted.
 void add_lost_timers(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
   for (const auto& counters : type.counters) {
     const std::string name = counters->lost_timer.text();
@@ -45,6 +44,7 @@ void add_lost_timers(const engine::OpenType& type, std::vector<management::Healt
   }
 }
 
+// `resident_bytes` is the memory of the host's rows and reminders that cannot be evicted.
 void add_row_warnings(const engine::OpenType& type, std::uint64_t resident_bytes,
                       std::vector<management::HealthIssue>& issues) {
   for (const auto& counters : type.counters) {

@@ -118,7 +118,8 @@ void unpark_entity(const HostParts& host, const management::EntityPath& entity, 
                                home->journal()->annotations().value(journal::AnnotationKind::parked, id) > 0;
         Result<void> unparked = is_logged ? check_open(lane, home) : Result<void>(success());
         if (unparked) unparked = unpark_on(lane, home, *type, id);
-        unparked&& is_logged ? store_parking(lane, home, id, 0, done) : done(unparked);
+        if (!unparked || !is_logged) return done(unparked);
+        store_parking(lane, home, id, 0, done);
       });
 }
 

@@ -7,6 +7,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     partitions/handover_test.cpp
     lane_batches_test.cpp
     group/lane_choice_test.cpp
+    group/paused_sources_test.cpp
     lane_journal_test.cpp
     lane_loads_test.cpp
     lost_journal_test.cpp

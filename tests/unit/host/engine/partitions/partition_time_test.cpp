@@ -111,5 +111,20 @@ TEST_F(PartitionTimeTest, AlignmentLooksBackOneWindowOfRecords) {
   EXPECT_EQ(time_->alignment().newest_ms(), 390);
 }
 
+TEST(LeadWatch, FollowsOnlyWhatPrecededAProbeAndWaitsAgainAfterACommonSilence) {
+  constexpr std::int64_t idle_after_ms = 3'000;
+  LeadWatch watch;
+  std::int64_t probed_ms = 100'000;
+  const auto probe = [&](std::int64_t lead_ms) {
+    return watch.follow(probed_ms += 1'000, lead_ms, idle_after_ms);
+  };
+  for (const std::int64_t lead_ms : {10, 20, 30}) EXPECT_EQ(probe(lead_ms), -1);
+  EXPECT_EQ(probe(40), 30);
+  EXPECT_EQ(watch.follow(probed_ms, 50, idle_after_ms), 30) << "the same probe";
+  for (int silent = 0; silent < 10; ++silent) EXPECT_EQ(probe(40), 40);
+  for (const std::int64_t lead_ms : {900, 910, 920}) EXPECT_EQ(probe(lead_ms), 40);
+  EXPECT_EQ(probe(930), 920);
+}
+
 }  // namespace
 }  // namespace shoal::engine

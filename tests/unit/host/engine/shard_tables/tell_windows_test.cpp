@@ -227,6 +227,27 @@ TEST_F(TellWindowsTest, GoesOnWithItsNumbersWhereNothingWaited) {
   EXPECT_EQ(again.began_ms, 77);
 }
 
+// The receiver has seen the numbers up to 9 of the old source, from records that the log has lost.
+TEST_F(TellWindowsTest, AfterAnAcceptedLossOnlyNewTellsHaveAnotherSource) {
+  add("1");
+  const TellWindows::Window& old = add("2");
+  SourcePositions read;
+  TellWindows next("chest", read, {});
+  next.claimed(500);
+  next.replay(old.block(0, 2));
+  next.recovered();
+  TellWindows::Window& window = next.window_of("purse", tested_shard, 600);
+  next.add(window, {"a", "coins", "3", "b", {}, {}, event_time_ms}, 0);
+  window.queue.set_record(2, journal::Sequence{++sequence_});
+  EXPECT_EQ(window.source_at(1).source, old.source);
+  EXPECT_NE(window.source_at(2).source, old.source);
+  EXPECT_EQ(next.blocks(1'000).size(), 2U) << "a checkpoint keeps the sources apart";
+  next.acknowledge(target(), {.source = old.source, .number = 10}, 0);
+  EXPECT_EQ(next.size(), 1U);
+  next.acknowledge(target(), {.source = window.source, .number = 3}, 0);
+  EXPECT_EQ(next.size(), 0U);
+}
+
 TEST_F(TellWindowsTest, AnotherLogIsAnotherSource) {
   const std::uint32_t source = add("1").source;
   windows_.clear();

@@ -36,5 +36,22 @@ TEST_F(InputHorizonTest, WaitsForTellsAndClosedShards) {
   EXPECT_GT(run([](auto&) {}), 100'000);
 }
 
+TEST(SendersApart, AreThoseWithoutAPathToTheType) {
+  // Type 9 is not durable, so its receivers are unknown.
+  const KnownSenders senders{{"target", {1, {5}}},  {"direct", {2, {1}}}, {"indirect", {3, {2}}},
+                             {"unknown", {4, {9}}}, {"below", {5, {}}},   {"ping", {6, {7}}},
+                             {"pong", {7, {5, 6}}}};
+  EXPECT_EQ(senders_apart_from("target", senders), (std::set<std::string>{"below", "ping", "pong"}));
+}
+
+TEST(SendersApart, DoNotDelayTheReportOfTheOthers) {
+  const engine::InputReport sent{{{"first", {1, {0}, 50, 9'000, {3, 4}}}, {"second", {1, {0}, 60, 7}}},
+                                 9'000};
+  const engine::InputReport report = decode_input_report(encode_input_report(sent));
+  EXPECT_EQ(report.types.at("first").receivers, (std::set<std::uint32_t>{3, 4}));
+  EXPECT_EQ(without_types(report, {"first"}).tell_age_ms, 7);
+  EXPECT_EQ(without_types(report, {"second"}).tell_age_ms, 9'000);
+}
+
 }  // namespace
 }  // namespace shoal::control

@@ -130,6 +130,17 @@ TEST_F(ExpiryPart, AShardWaitsForTheBacklogOfOtherShards) {
   EXPECT_EQ(expired_after(100), 1U);
 }
 
+TEST_F(ExpiryPart, ExpiryByTheClockWaitsForNoBacklog) {
+  TypePolicy policy;
+  policy.partial_sources = {{0}};
+  policy.erases_by_clock = true;
+  open(policy);
+  run("a0", "x");
+  expiry_.set_horizon(type_, 0);
+  EXPECT_EQ(expired_after(hour_ms), 0U);
+  EXPECT_EQ(expired_after(1), 1U);
+}
+
 TEST_F(ExpiryPart, ABacklogRunsBeforeItsEntitiesExpire) {
   TypePolicy policy;
   policy.partial_sources = {{0}};
