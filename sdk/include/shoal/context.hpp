@@ -353,9 +353,10 @@ class Context {
                        R"("state" or "events")");
   }
   // These two set a reminder that fires once: after the delay, or at the time.
-  template <class Payload = NoPayload>
-  void set_reminder(std::string_view name, Milliseconds delay, const Then<Payload>& then = {}) {
-    set_reminder(name, std::chrono::ceil<Milliseconds>(now()) + delay, then);
+  template <class Count, class Unit, class Payload = NoPayload>
+  void set_reminder(std::string_view name, std::chrono::duration<Count, Unit> delay,
+                    const Then<Payload>& then = {}) {
+    set_reminder(name, std::chrono::ceil<Milliseconds>(now()) + std::chrono::ceil<Milliseconds>(delay), then);
   }
   template <class Duration, class Payload = NoPayload>
   void set_reminder(std::string_view name, std::chrono::sys_time<Duration> due,
