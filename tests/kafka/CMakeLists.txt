@@ -241,6 +241,12 @@ set_property(TEST kafka.nexmark PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_NEXMARK_MODULE=$<TARGET_FILE:nexmark>)
 shoal_kafka_test(odd_brokers TIMEOUT 600)
 shoal_kafka_test(offset_storage TIMEOUT 300)
+shoal_kafka_test(orderly_operations GATE TIMEOUT 900)
+set_property(TEST kafka.orderly_operations PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+             SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_DEPOT_MODULE=$<TARGET_FILE:depot_1>
+             SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
+             SHOAL_REMINDED_MODULE=$<TARGET_FILE:test_module_reminded>
+             SHOAL_DISTRIBUTED_DATA_MODULE=$<TARGET_FILE:distributed-data>)
 shoal_kafka_test(output_faults TIMEOUT 300)
 shoal_kafka_test(overload TIMEOUT 1200)
 shoal_kafka_test(projection TIMEOUT 300)

@@ -30,11 +30,11 @@ class Cluster:
         for node in (2, 3):
             other = {
                 **SETTINGS,
-                **settings_of(node),
                 "controller.quorum.voters": f"1@127.0.0.1:{first.controller}",
                 "process.roles": "broker",
                 "node.id": node,
                 "listeners": "PLAINTEXT://127.0.0.1:{port}",
+                **settings_of(node),
             }
             self.brokers.append(Broker(other, heap=SMALL_HEAP))
         self.bootstrap = ",".join(broker.bootstrap for broker in self.brokers)

@@ -15,7 +15,7 @@ import requirements
 import shoal_host
 import topics
 from host_case import HostCase, records
-from shoal_host import ECHO_MODULE, Host
+from shoal_host import DURABLE_MODULE, ECHO_MODULE, Host
 
 # The forged module differs in the text with which it fails a turn.
 GENUINE, FORGED = b"not from a record", b"forged code here!"
@@ -75,6 +75,22 @@ class ApplyRefusals(HostCase):
         self.host.wait_finished(20)
         self.check_each_once(self.name)
         self.host.apply({**self.application, "sources": [*self.application["sources"], source]})
+
+    def test_a_partitioner_is_never_guessed(self):
+        topics.create(self.bootstrap, {"empty": 4, "keyed": 4})
+        topics.produce(self.bootstrap, "keyed", records(100, b'{"by": 1}'), "consistent_random")
+        application = {**self.application, "modules": [{"path": ECHO_MODULE}, {"path": DURABLE_MODULE}]}
+
+        def with_type(name, topic, **keys):
+            source = {"name": topic, "topics": [topic], "type": name, "message": "add"}
+            durable = {"durability": "state" if name == "register" else "events", **keys}
+            return {**application, "sources": [*application["sources"], source], f"types.{name}": durable}
+
+        refusal = self.host.apply(with_type("register", "empty"), code=1)
+        self.assertRegex(" ".join(refusal.split()), 'types.register.partitioner .*"crc32" for librdkafka')
+        application = with_type("register", "empty", partitioner="crc32")
+        self.host.apply(application)
+        self.host.apply(with_type("account", "keyed"))
 
     def rewrite_journal(self, replacements):
         """Each message keeps its offset. The host loses its own copies, so it has to trust the topic."""

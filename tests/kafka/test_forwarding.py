@@ -71,6 +71,9 @@ class Forwarding(RoundsCase):
         self.send(5)
         self.start()
         self.why(r"\[records_reordered\](.|\n)*before partitions were added; to align them, reshard")
+        self.assertEqual(0, self.host.stop())
+        self.host.start_ready()
+        self.why(r"\[records_reordered\]")
         self.host.kill()
         self.tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
         self.tables["types.tally"]["shards"] = 4

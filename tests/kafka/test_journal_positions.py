@@ -7,6 +7,7 @@ lost: the source is held at every start until its settings say what to do.
 
 import json
 import pathlib
+import re
 import sys
 import tempfile
 import unittest
@@ -14,6 +15,7 @@ import unittest
 import requirements
 import shoal_host
 import topics
+from broker_disk import cut_log
 from delete_records import delete_records
 from host_case import HostCase
 from shoal_host import Host
@@ -88,14 +90,37 @@ class JournalPositions(HostCase):
         host.wait_finished(1)
         self.recreate("advice", 10)
         self.wait_unhealthy(host, "recreated", "seek ones --to earliest --reset-state")
-        self.assertEqual(0, host.stop())
-        self.wait_unhealthy(host.start(), "advice/0", "--to earliest --reset-state")
         for words in ("pause ones", "seek ones --to earliest --reset-state --yes", "resume ones"):
             code, _, err = host.shoal("source", *words.split(), seconds=120)
             self.assertEqual(0, code, err)
         host.wait_finished(10)
         self.check_sum(host, 10)
         self.wait_ready(host)
+
+    def test_the_printed_seek_recovers_a_truncated_topic_with_its_states(self):
+        """One host runs meanwhile. Another is stopped, and finds other records at its offset."""
+        hosts = {topic: self.begin(topic, 10) for topic in ("cut-running", "cut-stopped")}
+        for topic, host in hosts.items():
+            host.start_ready()
+            for count in (10, 20, 30):
+                self.produce_ones(topic, 10)
+                host.wait_finished(count)
+        self.assertEqual(0, hosts["cut-stopped"].stop())
+        self.broker.stop()
+        for topic in hosts:
+            self.assertLess(cut_log(self.broker.folder / "data" / f"{topic}-0"), 40)
+        self.broker.start()
+        self.produce_ones("cut-stopped", 50)
+        hosts["cut-stopped"].start()
+        for topic, host in hosts.items():
+            self.wait_unhealthy(host, f"{topic}/0", "to keep the states")
+            if topic == "cut-running":
+                self.produce_ones(topic, 50)
+            for command in re.findall(r"'shoal (source [^']+)'", host.get("/healthz?verbose")[1])[:3]:
+                code, _, err = host.shoal(*command.split(), seconds=120)
+                self.assertEqual(0, code, err)
+            host.wait_equal(90, lambda: host.ask(TYPE, "sum", "look")[1].get("sum"), "the sum")
+            self.wait_ready(host)
 
     def test_a_topic_recreated_with_fewer_records(self):
         host = self.begin("fewer", 40)

@@ -3,6 +3,8 @@
 The host goes on where it can. Where it can't, it says the true cause and what helps.
 """
 
+import socket
+import struct
 import unittest
 
 from confluent_kafka import Producer, TopicPartition
@@ -123,7 +125,7 @@ class OddBrokers(HostCase):
         for host, topic in ((short, "short"), (grown, "grown")):
             end = lost_from[topic]
             self.assertLess(20, end)
-            self.wait_unhealthy(host, f"{topic}/0 lost records", f"from offset {end} on", "restart the host")
+            self.wait_unhealthy(host, f"{topic}/0 lost records", f"from offset {end} on", "source seek")
             self.wait_committed(host, topic, end)
             self.assertEqual(0, host.stop())
             before = len(self.offsets_out(topic))
@@ -140,6 +142,29 @@ class OddBrokers(HostCase):
             self.assertEqual(0, code, errors)
         self.wait_committed(damaged, "damaged", 50)
         self.wait_ready(damaged)
+
+
+class Quotas(HostCase):
+    def limit_producers(self, bytes_a_second):
+        """Sets the default of all client ids, with version 0 of the request AlterClientQuotas."""
+
+        def text(value):
+            return struct.pack(">h", len(value)) + value.encode()
+
+        request = struct.pack(">hhi", 49, 0, 1) + text("test") + struct.pack(">ii", 1, 1) + text("client-id")
+        request += struct.pack(">hi", -1, 1) + text("producer_byte_rate")
+        request += struct.pack(">d??", bytes_a_second, False, False)
+        with socket.create_connection(("127.0.0.1", self.broker.port), 30) as connection:
+            connection.sendall(struct.pack(">i", len(request)) + request)
+            self.assertEqual(b"\0\0", connection.makefile("rb").read(18)[16:], "the error code")
+
+    def test_a_throttle_is_reported(self):
+        topics.create(self.bootstrap, {"in": 1})
+        self.produce("in", records(100_000))
+        self.limit_producers(10_000)
+        host = self.make_host("in", dead_letter_topic="").start_ready()
+        why = host.wait(lambda: "kafka_throttled" in (out := host.shoal("why")[1]) and out, "the warning")
+        self.assertIn("broker 1 has delayed", why)
 
 
 if __name__ == "__main__":

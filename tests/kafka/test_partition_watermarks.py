@@ -202,6 +202,19 @@ class PartitionWatermarks(HostCase):
         self.start()
         self.expect_letters((0, "late"))
 
+    def test_an_excluded_partition_follows_the_others_and_no_backlog_is_late(self):
+        self.prepare(2, shards=1, idle_after="1s", idle_partitions="exclude")
+        self.send(0, 0, [5_000, 100_000])
+        self.start()
+        self.expect(0, closed=1)
+        self.host.wait(lambda: all(self.time_of(one).get("idle") for one in (0, 1)), "all producers are down")
+        self.crash()
+        self.host.wait(lambda: all(self.time_of(one).get("idle") for one in (0, 1)), "they are still down")
+        self.assertEqual(99_000, self.watermark(0))
+        self.send(1, 0, [101_000, 200_000])
+        self.expect(0, timed=4, closed=2)
+        self.expect_letters()
+
     def test_an_open_transaction_is_not_idleness(self):
         self.prepare(2, idle_after="1s")
         settings = {"transactional.id": self.topic, "transaction.timeout.ms": 600_000}

@@ -7,10 +7,12 @@ import unittest
 import cluster as brokers
 import requirements
 import topics
+from broker import free_ports
 from cluster_year_case import ClusterYearCase
 from cluster_hosts import Cluster  # cluster_year_case has put it on the path
 from host_case import HostCase, records
 from shared_shards import SHARDING, SharedShards, caught_up_standbys, homes_of
+from silent_proxy import Request, SilentProxy
 
 ZONES = dict(zip("abcdef", ("east", "east", "north", "north", "west", "west")))
 
@@ -81,20 +83,44 @@ class LostZone(ClusterYearCase):
 class NearestReplica(HostCase):
     @classmethod
     def setUpClass(cls):
-        selector = {"replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector"}
-        racks = brokers.Cluster(lambda node: {"broker.rack": f"rack-{node}", **selector})
-        cls.brokers = cls.enterClassContext(racks)
+        ports = free_ports(6)
+        cls.links = [SilentProxy(*ports[at : at + 2]) for at in (0, 2, 4)]  # through which the others replicate
+        for link in cls.links:
+            cls.addClassCleanup(link.close)
+
+        def settings_of(node):
+            link = cls.links[node - 1]
+            controller = ",CONTROLLER://127.0.0.1:{controller}" if node == 1 else ""
+            return {
+                "broker.rack": f"rack-{node}",
+                "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+                "replica.lag.time.max.ms": 6_000,
+                "min.insync.replicas": 1,
+                "listeners": f"PLAINTEXT://127.0.0.1:{{port}},INNER://127.0.0.1:{link.target}{controller}",
+                "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},INNER://{link.address}",
+                "inter.broker.listener.name": "INNER",
+                "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,INNER:PLAINTEXT",
+            }
+
+        cls.brokers = cls.enterClassContext(brokers.Cluster(settings_of))
         cls.bootstrap = cls.brokers.bootstrap
         topics.create(cls.bootstrap, {"in": 1, "out": 1}, replicas=3)
 
-    def test_a_source_is_fetched_from_a_follower(self):
-        follower = (self.brokers.brokers.index(self.brokers.leader("in", 0)) + 1) % 3 + 1
+    def test_a_source_is_fetched_from_a_follower_until_that_falls_behind(self):
+        leader = self.brokers.brokers.index(self.brokers.leader("in", 0))
+        follower = (leader + 1) % 3 + 1
         options = {"kafka_client": {"debug": "topic"}, "log": {"level": "debug"}}
         host = self.make_host("in", node={"zone": f"rack-{follower}"}, **options).start_ready()
         self.produce("in", records(10))
         host.says(f"in [0]: delegating to broker 127.0.0.1:{self.brokers.brokers[follower - 1].port}")
         self.produce("in", records(10))
         host.wait_finished(20)
+        self.links[leader].hold(Request.FETCH)
+        self.produce("in", records(10))
+        host.wait_finished(30)
+        named = f"broker {follower}, the replica"
+        host.wait(lambda: named in " ".join(host.shoal("why")[1].split()), "`shoal why` names the replica")
+        self.links[leader].let_go()
         self.assertEqual(0, host.stop())
         self.check_each_once("in")
 

@@ -307,6 +307,12 @@ class Dashboard(unittest.TestCase):
         self.browser.wait_for("shoal why airport EWR", f"which fails: {made_up_cluster.MARKUP}")
         self.inspect("event-time-cause")
 
+    def test_the_headline_agrees_with_the_rate_of_dead_letters(self):
+        server = self.enterContext(made_up_cluster.Server(hosts=4, shards=24))
+        server.cluster.issues, server.cluster.unanswered = list, []
+        self.browser.open(f"{server.url}/ui/", "Rejecting 0.4 inputs/s")
+        self.assertNotIn("No issues", self.browser.text())
+
     def test_the_revisions_of_the_application(self):
         server = self.enterContext(made_up_cluster.Server(hosts=100, shards=100))
         texts = ["converging", "module aircraft to load", "unreachable", "Drift from", "config.fee: 2 → 3"]

@@ -14,7 +14,7 @@ from unittest import mock
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / at) for at in ("kafka", "process/cluster")]
 
 from cluster_hosts import PATIENT, Cluster  # noqa: E402
-from shoal_host import DURABLE_MODULE, Host  # noqa: E402
+from shoal_host import BANK_MODULE, DURABLE_MODULE, SHOAL, Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 IDS = [f"id{number}" for number in range(16)]
@@ -138,6 +138,37 @@ class ShorterLog(JournalCase):
         self.assertEqual(0, host.stop())
         claim.write_bytes(content)
         self.run_once(host, 2)
+
+    def test_a_copy_that_lacks_a_claim_or_a_type_fails_by_itself(self):
+        self.run_once(self.host(), 1)
+        for number, missing in enumerate((None, "register/0/*", "register")):
+            copy = pathlib.Path(shutil.copytree(self.journal, self.files / f"copy{number}"))
+            for path in (copy / "shards").glob(missing) if missing else ():
+                shutil.rmtree(path) if path.is_dir() else path.unlink()
+            done = subprocess.run([SHOAL, "journal", "verify", copy], capture_output=True, check=False)
+            self.assertEqual((bool(missing),) * 2, (done.returncode, b"register" in done.stderr), done)
+
+    def test_tells_arrive_after_their_sender_has_lost_records(self):
+        types = {f"types.{name}": {"durability": "state", "shards": 1} for name in ("chest", "purse")}
+        types["types.purse"]["durability"] = "events"
+        tables = {**self.journal_tables(), "modules": [{"path": BANK_MODULE}], **types}
+        host = self.enterContext(Host(tables))
+
+        def send(times, total):
+            order = {"type": "purse", "id": "b", "coins": 1, "times": times}
+            self.assertEqual(200, host.start_ready().ask("chest", "a", "send", order)[0])
+            host.wait_equal(total, lambda: host.ask("purse", "b", "look")[1]["got"], "the tells")
+            self.assertEqual(0, host.stop())
+
+        send(2, 2)
+        shard = self.journal / "shards/chest/0"
+        claims = set(shard.iterdir())
+        send(5, 7)
+        for claim in set(shard.iterdir()) - claims:
+            claim.unlink()
+        self.command(host, "accept", "chest", "--yes")
+        send(3, 10)
+        send(1, 11)
 
     def test_a_member_knows_what_another_one_has_committed(self):
         sharding = {"sharding": {"quiet_period": "100ms", "cooldown": "0s"}}

@@ -43,6 +43,21 @@ class Rows(DepotCase):
         self.shoal(host, "module", "rollback", "depot", "--allow", "stored-data")
         self.assertEqual({(1, 3)}, self.deliver(1))
 
+    def test_a_deletion_continues_after_a_restart(self):
+        host = self.host
+        for entity in IDS:
+            self.ask(host, "depot", entity, "deliver", {"articles": 20_000, "amount": 1})
+        self.shoal(host, "module", "load", MODULES[3], "--allow", "stored-data")
+        self.shoal(host, "type", "drop-rows", "depot", "stock", "--yes")
+        self.assertEqual(0, host.stop())
+        host.start_ready()
+        self.assertEqual({(1, 3)}, self.deliver(1))
+
+        def rows():
+            return next(one["rows"] for one in host.status()["types"] if one["name"] == "depot")
+
+        host.wait_equal(len(IDS) * 303, rows, "the rows of the other collections")
+
 
 if __name__ == "__main__":
     unittest.main()
