@@ -239,7 +239,7 @@ class AppliedYear(ClusterYearCase):
         """The modules of `traffic` never change, so their clients are bystanders."""
         source = {"topics": [self.topic], "group": self.topic, "dead_letter_topic": f"{self.topic}.dead"}
         flights = shoal_host.aircraft(self.bootstrap, f"{self.topic}.alerts", **source)
-        self.aircraft = {"durability": "state", "request_window": "1h"}
+        self.aircraft = {"durability": "state", "partitioner": "murmur2", "request_window": "1h"}
         self.application = {**traffic.tables(), "types.aircraft": self.aircraft}
         self.application["modules"] += flights["modules"]
         self.application |= {"sources": flights["sources"], "sinks": flights["sinks"]}
