@@ -2,7 +2,6 @@
 
 #include "host/api/sources.hpp"
 
-#include "host/config/names.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
 #include "host/http/coordinator_call.hpp"
 #include "host/http/forwarding.hpp"
@@ -15,9 +14,9 @@ struct SourceHost {
   ShardsApi& shards;
 };
 
+// Omits the entries NAME@STREAM, which let a pause follow a renamed source.
 SourceNames names_among(std::vector<std::string> entries) {
-  std::erase_if(entries,
-                [](const std::string& entry) { return !config::element_name_problem(entry).empty(); });
+  std::erase_if(entries, [](const std::string& entry) { return entry.find('@') != std::string::npos; });
   return {std::move(entries)};
 }
 
