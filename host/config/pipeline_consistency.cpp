@@ -43,11 +43,9 @@ void check_source_time(const Config& config, const Source& source, const Origin&
     report(
         "has `time`, but no `idle_after`: set it to how long a silent partition may delay the results, such "
         "as \"5m\", or to \"never\". Its watermark then follows the clock, so the last windows close on a "
-        "quiet "
-        "topic, but the backlog of producers that were all down for longer is late. With idle_partitions = "
-        "\"exclude\", only the other partitions advance the watermark, so that backlog counts, but a quiet "
-        "topic "
-        "keeps its windows open");
+        "quiet topic, but the backlog of producers that were all down for longer is late. With "
+        "idle_partitions = \"exclude\", only the other partitions advance the watermark, so that backlog "
+        "counts, but a quiet topic keeps its windows open");
   }
   if (source.joins_group())
     report("has `time`, so its partitions must follow their shards: remove assignment = \"group\"");

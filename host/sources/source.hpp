@@ -110,8 +110,7 @@ struct Source {
   // --- The lanes write these members too, so every access needs the mutex.
   mutable std::mutex mutex;
   PartitionIssues issues;
-  std::set<std::string>
-      sought;  // the partitions that an operator has moved since the last check of the topics
+  std::set<std::string> sought;  // the partitions that have had a seek since the last check of the topics
   std::map<std::string, engine::PartitionEvent> awaiting_start;  // partitions without a start offset, by name
 
   // --- Only the [sources] thread writes these members, under the mutex. Other threads read them under it.

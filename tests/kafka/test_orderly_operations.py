@@ -181,7 +181,7 @@ class OrderlyOperations(HostCase, distributed_data.DataCase):
         self.assertEqual(0, self.call("register", "suspect", "look")["sum"])
         for entity in IDS:
             total = 1_000 + self.rounds
-            self.hosts[0].wait_equal(total, lambda: self.call("account", entity, "look")["sum"], "the backlog")
+            self.hosts[0].wait_equal(total, lambda: self.call("account", entity, "look")["sum"], "its sum")
 
 
 if __name__ == "__main__":

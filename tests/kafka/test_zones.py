@@ -84,7 +84,7 @@ class NearestReplica(HostCase):
     @classmethod
     def setUpClass(cls):
         ports = free_ports(6)
-        cls.links = [SilentProxy(*ports[at : at + 2]) for at in (0, 2, 4)]  # through which the others replicate
+        cls.links = [SilentProxy(*ports[at : at + 2]) for at in (0, 2, 4)]  # for replication
         for link in cls.links:
             cls.addClassCleanup(link.close)
 

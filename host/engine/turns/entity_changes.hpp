@@ -20,8 +20,8 @@ struct TimerChange {
   std::chrono::milliseconds interval{0};
   std::uint32_t continuation_id = 0;
   std::string payload;
-  bool is_for_input =
-      false;  // neither a constructor nor another timer has set it, so nothing would set it again
+  // Neither a constructor nor another timer has set it, so nothing would set it again.
+  bool is_for_input = false;
 };
 
 // A reply to an earlier, deduplicated request, which the entity sends by using that request's reply token.

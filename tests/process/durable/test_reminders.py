@@ -52,7 +52,8 @@ class Reminders(unittest.TestCase):
     def test_a_lost_timer_is_reported_after_the_restart(self):
         tables = {"modules": [{"path": SCRIPT_MODULE}], "types.script": {"durability": "events", "shards": 1}}
         host = self.enterContext(Host(tables)).start_ready()
-        self.assertEqual(200, host.ask("script", "a", "do", "every pulse 600000;timer flush 600000;reply x")[0])
+        script = "every pulse 600000;timer flush 600000;reply x"
+        self.assertEqual(200, host.ask("script", "a", "do", script)[0])
         self.assertEqual(0, host.stop())
         host.start_ready()
         why = host.wait(lambda: "timers_lost" in (out := host.shoal("why")[1]) and out, "the warning")
