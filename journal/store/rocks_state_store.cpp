@@ -64,7 +64,7 @@ class RocksStateStore final : public StateStore {
       std::string value;
       const rocksdb::Status status = database->Get({}, slice(mark_key(shard)), &value);
       if (status.IsNotFound()) return std::optional<StoreMark>();
-      if (!status.ok()) return failed_to("read the mark of", shard, status);
+      if (!status.ok()) return failed_read("read the mark of", shard, status);
       const auto mark = mark_of(shard, value);
       if (!mark) return damaged("mark", shard);
       const std::lock_guard lock(known_mutex_);
@@ -122,7 +122,7 @@ class RocksStateStore final : public StateStore {
       rocksdb::PinnableSlice value;
       const rocksdb::Status status = database->Get({}, database->DefaultColumnFamily(), key, &value);
       if (status.IsNotFound()) return std::optional<std::string>();
-      if (!status.ok()) return failed_to("read a row of", shard, status);
+      if (!status.ok()) return failed_read("read a row of", shard, status);
       const auto bytes = row_of(key, view(value));
       if (!bytes) return damaged("row", shard);
       return std::optional<std::string>(*bytes);
@@ -143,6 +143,8 @@ class RocksStateStore final : public StateStore {
   // States that cannot be deleted yet are hidden from now on.
   Result<void> drop(LogShard shard) override {
     const std::shared_lock lock(mutex_);
+    if (const std::lock_guard known_lock(known_mutex_); unreadable_.contains(shard))
+      unreadable_[shard] = true;
     if (opening_.takes_writes()) {
       rocksdb::WriteBatch batch;
       rocksdb::Status status = forget(shard, batch);
@@ -231,7 +233,8 @@ class RocksStateStore final : public StateStore {
         at_->Next();
       }
       is_at_last_ = false;
-      if (const auto status = status_of(*at_); !status.ok()) return failed_to("scan", shard_, status);
+      if (const auto status = status_of(*at_); !status.ok())
+        return store_.failed_read("scan", shard_, status);
       if (!at_->Valid()) return std::optional<ReadState>();
       SHOAL_TRY(state, state_from(shard_, view(at_->key()), view(at_->value())));
       return std::optional(std::move(state));
@@ -261,8 +264,19 @@ class RocksStateStore final : public StateStore {
     }
   }
 
+  // Dropping a shard leaves an unreadable block in its file, where scans still pass over it. So if a read
+  // fails again after the drop, the database is recreated. Requires: `mutex_` is held.
+  Error failed_read(std::string_view what, LogShard shard, const rocksdb::Status& status) {
+    const std::lock_guard lock(known_mutex_);
+    if (unreadable_[shard] && opening_.takes_writes()) {
+      is_damaged_ = true;
+      opening_.disk->stop(status);
+    }
+    return failed_to(what, shard, status);
+  }
+
   Result<std::vector<std::optional<ReadState>>> read(rocksdb::DB* database, LogShard shard,
-                                                     const std::vector<std::string>& keys) const {
+                                                     const std::vector<std::string>& keys) {
     SHOAL_TRY(is_visible, check(shard));
     std::vector<std::optional<ReadState>> states(keys.size());
     if (!is_visible) return states;
@@ -273,14 +287,14 @@ class RocksStateStore final : public StateStore {
                        statuses.data());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       if (statuses[i].IsNotFound()) continue;
-      if (!statuses[i].ok()) return failed_to("read a state of", shard, statuses[i]);
+      if (!statuses[i].ok()) return failed_read("read a state of", shard, statuses[i]);
       SHOAL_TRY(state, state_from(shard, keys[i], view(values[i])));
       states[i] = std::move(state);
     }
     return states;
   }
 
-  static Result<ScannedRows> scan_rows(rocksdb::DB& database, LogShard shard, const RowScan& scan) {
+  Result<ScannedRows> scan_rows(rocksdb::DB& database, LogShard shard, const RowScan& scan) {
     const std::string prefix = rows_begin(shard);
     const std::string from = prefix + scan.from;
     const std::string to = prefix + scan.to;
@@ -302,7 +316,8 @@ class RocksStateStore final : public StateStore {
       found.is_end = found.rows.size() < scan.count_max && bytes < scan.bytes_max;
       if (!found.is_end) break;
     }
-    if (const auto status = status_of(*at); !status.ok()) return failed_to("scan the rows of", shard, status);
+    if (const auto status = status_of(*at); !status.ok())
+      return failed_read("scan the rows of", shard, status);
     return found;
   }
 
@@ -372,6 +387,7 @@ class RocksStateStore final : public StateStore {
     for (Walk* walk : walks_) walk->release();
     opening_.database.reset();
     if (may_write) {
+      unreadable_.clear();
       auto begun = open_database(options_, is_damaged_.exchange(false));
       refused_ = begun ? std::move(begun.value().refused) : begun.error().message;
       if (begun) opening_ = std::move(begun.value().opening);
@@ -425,10 +441,11 @@ class RocksStateStore final : public StateStore {
   std::mutex capacity_mutex_;        // guards the file that probes for free space
   mutable std::shared_mutex mutex_;  // held exclusively to reopen the database
   Opening opening_;
-  std::atomic<bool> is_damaged_{false};  // each compaction of some file would fail again
+  std::atomic<bool> is_damaged_{false};  // some file will never be readable
   std::string refused_;                  // why the store is read-only
   mutable std::mutex known_mutex_;       // guards the members below
   std::map<LogShard, Known> known_;
+  std::map<LogShard, bool> unreadable_;  // a read of these has failed; true if they were dropped since
   std::vector<Walk*> walks_;
 };
 

@@ -22,13 +22,13 @@ class RocksRowsTest : public RocksStateStoreTest {
   }
 
   // Writes 1 MB under keys that are spread evenly over the shard.
-  Result<void> write_noise() {
+  Result<void> write_noise(LogShard shard = stored_shard) {
     std::vector<RowWrite> rows(1'000);
     for (RowWrite& next : rows) {
       next = {key_ + std::to_string(random_()), std::string(1'000, ' ')};
       std::ranges::generate(*next.value, [this] { return static_cast<char>(random_()); });
     }
-    return store_->write(stored_shard, {.rows = rows}, mark_at(5));
+    return store_->write(shard, {.rows = rows}, mark_at(5));
   }
 
   std::mt19937 random_{1};
@@ -108,6 +108,23 @@ TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
   const auto scanned = store_->scan_rows(stored_shard, all);
   ASSERT_FALSE(scanned) << scanned.value().rows.size();
   EXPECT_EQ(scanned.error().code, ErrorCode::refused);
+}
+
+// The damage covers the block in which the second shard's rows begin, so each scan of them reads it.
+TEST_F(RocksRowsTest, ADamagedBlockDoesNotOutlastTheRebuildsOfItsShard) {
+  ASSERT_TRUE(write_noise() && write_noise(next_shard_));
+  const auto table = settle();
+  const std::uintmax_t bytes = std::filesystem::file_size(table);
+  for (std::uintmax_t at = bytes * 4 / 10; at < bytes * 6 / 10; at += 1'000) flip(table, at);
+  ASSERT_EQ(open(), StoreBeginning::as_left);
+  int rebuilds = 0;
+  for (; !store_->scan_rows(next_shard_, {"a", "z"}); ++rebuilds) {
+    ASSERT_LT(rebuilds, 2);
+    ASSERT_TRUE(store_->drop(next_shard_));
+    write_rows({{key_, "new"}}, next_shard_);
+  }
+  EXPECT_GT(rebuilds, 0);
+  EXPECT_EQ(row(next_shard_), "new");
 }
 
 TEST_F(RocksRowsTest, LanesMayDropAndWriteRowsAtTheSameTime) {
