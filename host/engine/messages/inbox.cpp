@@ -30,6 +30,12 @@ void Inbox::wake() {
   SHOAL_ASSERT(written == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
 }
 
+std::atomic<std::size_t>& Inbox::bytes_of(const MessageBatch& message_batch) {
+  const bool is_large_reply = message_batch.bytes() > inbox_bytes_max / 2 &&
+                              message_batch.envelopes.at(0).kind() == EnvelopeKind::reply;
+  return message_batch.from.is_set() || is_large_reply ? exempt_bytes_ : batch_bytes_;
+}
+
 bool Inbox::put(std::unique_ptr<MessageBatch>& message_batch) {
   const std::size_t bytes = message_batch->bytes();
   const std::size_t waiting = batch_bytes_.fetch_add(bytes, std::memory_order_acq_rel);

@@ -50,11 +50,11 @@ class Inbox {
 
   // Whether no batch is queued at this moment. [lane]
   bool idle() const {
-    return batch_bytes_.load(std::memory_order_acquire) + remote_bytes_.load(std::memory_order_acquire) == 0;
+    return batch_bytes_.load(std::memory_order_acquire) + exempt_bytes_.load(std::memory_order_acquire) == 0;
   }
   // The size of the queued batches. [any-thread]
   std::size_t bytes() const {
-    return batch_bytes_.load(std::memory_order_relaxed) + remote_bytes_.load(std::memory_order_relaxed);
+    return batch_bytes_.load(std::memory_order_relaxed) + exempt_bytes_.load(std::memory_order_relaxed);
   }
 
   // Whether anything was put since `clear_arrival`. This is only a hint, and cheap enough for every turn.
@@ -78,17 +78,16 @@ class Inbox {
 
  private:
   void wake();
-  std::atomic<std::size_t>& bytes_of(const MessageBatch& message_batch) {
-    return message_batch.from.is_set() ? remote_bytes_ : batch_bytes_;
-  }
+  std::atomic<std::size_t>& bytes_of(const MessageBatch& message_batch);
   bool empty(WakeFor wake_for) const;
 
   moodycamel::ConcurrentQueue<std::unique_ptr<MessageBatch>> message_batches_;
   TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
   std::atomic<std::size_t> batch_bytes_{0};
-  // Bytes from other hosts are counted separately, so that these hosts cannot starve local lanes.
-  std::atomic<std::size_t> remote_bytes_{0};
+  // The limit does not apply to batches from other hosts, which could starve local lanes, or to large replies
+  // such as a replica's states, one of which could fill the inbox.
+  std::atomic<std::size_t> exempt_bytes_{0};
   std::atomic<bool> capacity_again_{false};  // an empty span of reports has arrived
   std::atomic<bool> sleeping_{false};
   std::atomic<bool> has_arrival_{false};

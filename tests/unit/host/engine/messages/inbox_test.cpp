@@ -85,6 +85,17 @@ TEST(InboxTest, ABatchLargerThanTheBoundFindsCapacityWhereNothingWaits) {
   EXPECT_TRUE(inbox.put(larger));
 }
 
+TEST(InboxTest, ALargeReplyLeavesRoomForMessages) {
+  Inbox inbox;
+  auto reply = batch_of(inbox_bytes_max + 64);
+  reply->envelopes.at(0).set_kind(EnvelopeKind::reply);
+  inbox.put_always(std::move(reply));
+  auto message = batch_of(72);
+  EXPECT_TRUE(inbox.put(message));
+  while (inbox.take_batch()) continue;
+  EXPECT_TRUE(inbox.idle());
+}
+
 TEST(InboxTest, AHeldLaneSleepsOnMessagesButNotOnReports) {
   Inbox inbox;
   auto message = batch_of(72);
