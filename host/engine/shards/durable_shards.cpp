@@ -557,6 +557,9 @@ void DurableShards::store_opened(const journal::StoreOpened& outcome) {
                  outcome.of.shard.shard.value, outcome.dropped);
   }
   shard->states().store_opened(outcome.mark);
+  // A reader that has begun at the dropped mark starts over, which is no further failure.
+  if (!outcome.mark && shard->journal()->store().has_failed())
+    read_aheads_.store_failed({outcome.of, "it no longer matches the log"});
 }
 
 void DurableShards::states_written(const journal::StatesWritten& outcome) {
