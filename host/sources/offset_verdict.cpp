@@ -22,10 +22,10 @@ std::string how_to_correct(const config::Source& source) {
 std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets) {
   std::string options;
   for (const auto& [partition, offset] : targets)
-    options += fmt::format("--to {}={} ", partition, offset.value);
+    options += fmt::format("{}{}={}", options.empty() ? "" : " --to ", partition, offset.value);
   return fmt::format(
       "to keep the states and continue with the first new record, run 'shoal source pause {0}', "
-      "'shoal source seek {0} {1}--yes' and 'shoal source resume {0}'",
+      "'shoal source seek {0} --to {1} --yes' and 'shoal source resume {0}'",
       source, options);
 }
 
