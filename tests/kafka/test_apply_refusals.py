@@ -90,7 +90,7 @@ class ApplyRefusals(HostCase):
         self.assertRegex(" ".join(refusal.split()), 'types.register.partitioner .*"crc32" for librdkafka')
         application = with_type("register", "empty", partitioner="crc32")
         self.host.apply(application)
-        self.host.apply(with_type("account", "keyed"))
+        self.host.apply(with_type("account", "keyed"), "--allow", "reset")
 
     def rewrite_journal(self, replacements):
         """Each message keeps its offset. The host loses its own copies, so it has to trust the topic."""

@@ -4,7 +4,9 @@ hosts get every kind of both before and during a rolling restart, a rebalance, a
 import json
 import os
 import pathlib
+import secrets
 import sys
+import tempfile
 import threading
 import unittest
 
@@ -68,7 +70,10 @@ class OrderlyOperations(HostCase, distributed_data.DataCase):
             "journal": {"log": "kafka", "lease": "100ms"},
             "sharding": {"quiet_period": "100ms", "cooldown": "0s", "plan_interval": "100ms"},
         }
-        self.cluster = Cluster("abc", 3, cluster=PATIENT, tables=tables, accept_modules=True)
+        key = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        print(secrets.token_hex(32), file=key, flush=True)
+        node = {"accept_modules": True, "module_key_file": key.name}
+        self.cluster = Cluster("abc", 3, cluster=PATIENT, tables=tables, **node)
         self.addCleanup(self.cluster.close)
         self.hosts = self.cluster.start().wait_up().hosts
         self.hosts[0].apply(self.application())
@@ -113,7 +118,8 @@ class OrderlyOperations(HostCase, distributed_data.DataCase):
             host.wait_equal(self.rounds, lambda: self.call("register", entity, "look")["sum"], "the records")
             repeated = self.call("account", entity, "add", {"by": 1}, f"{entity}-1")
             self.assertEqual((1, self.rounds), (repeated["sum"], self.call("account", entity, "look")["sum"]))
-            self.assertEqual(self.rounds, self.call("depot", entity, "deliver", {"articles": 50})[0])
+            stock = self.call("depot", entity, "deliver", {"articles": 50, "amount": 0})
+            self.assertEqual(self.rounds, stock[0])
             self.call("pad", entity, "look")
             self.assertEqual(self.rounds, len(host.call("GET", f"/v1/entities/pad/{entity}")["reminders"]))
         tells = self.rounds * len(IDS)

@@ -273,6 +273,7 @@ class Durable(unittest.TestCase):
         self.addCleanup(host.close)
         host.start_ready()
         data = host.folder / "data/journal/data"
+        host.wait(lambda: any(data.parent.glob("memories/*.memory")), "the host has saved its memory")
         added = 0
 
         def is_paused_with_a_spare():

@@ -133,7 +133,7 @@ class Erase(unittest.TestCase):
         start_again("365d")
         self.assertEqual(names, self.rows(host))
 
-        # The loader has no source, but any record could lead to a tell to it.
+        # No row has ever told the loader anything, so it does not wait for their source.
         self.assertEqual(0, host.shoal("source", "pause", "rows")[0])
         put(names, "second")
         host.stop()  # a second kill would start crash tracing, which delays expiry by a minute
@@ -142,11 +142,11 @@ class Erase(unittest.TestCase):
             start_again("1s")
         self.assertEqual(204, host.ask("loader", "l", "load", {"first": 0, "count": 0, "bytes": 0})[0])
         host.wait(lambda: "expiry_delayed" in host.shoal("why")[1], "the delay is reported", 120, every=0.5)
-        self.assertEqual((0, 200), (expired(), host.get("/v1/entities/loader/l")[0]))
+        host.wait(lambda: host.get("/v1/entities/loader/l")[0] == 404, "the loader expires")
+        self.assertEqual(0, expired())
 
         self.assertEqual(0, host.shoal("source", "resume", "rows")[0])
         host.wait(lambda: expired() >= len(names), "the rows expire")
-        host.wait(lambda: host.get("/v1/entities/loader/l")[0] == 404, "the loader expires")
         host.wait_finished(len(names))
         self.assertEqual(([], len(names)), (self.rows(host), expired()))
         host.kill()

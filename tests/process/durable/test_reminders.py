@@ -10,7 +10,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 
-from shoal_host import SCRIPT_MODULE, Host  # noqa: E402
+from shoal_host import Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 MODULE = os.environ["SHOAL_REMINDED_MODULE"]
@@ -50,14 +50,12 @@ class Reminders(unittest.TestCase):
         self.wait_for(host, "a", sum=5, changes=1)
 
     def test_a_lost_timer_is_reported_after_the_restart(self):
-        tables = {"modules": [{"path": SCRIPT_MODULE}], "types.script": {"durability": "events", "shards": 1}}
-        host = self.enterContext(Host(tables)).start_ready()
-        script = "every pulse 600000;timer flush 600000;reply x"
-        self.assertEqual(200, host.ask("script", "a", "do", script)[0])
+        host = self.start_host()
+        self.remind(host, "a", "tea", 600_000, 1, then="timers")
         self.assertEqual(0, host.stop())
         host.start_ready()
         why = host.wait(lambda: "timers_lost" in (out := host.shoal("why")[1]) and out, "the warning")
-        self.assertEqual((True, False), ("'flush'" in why, "pulse" in why), why)
+        self.assertEqual((True, False), ("'flush'" in why, "'ahead'" in why), why)
 
     def test_one_whose_time_has_passed_while_no_host_ran_comes_and_wakes_its_entity(self):
         host = self.start_host()

@@ -42,7 +42,7 @@ class Plans(DepotCase):
         changed = application(clerk={"passivate_after": "10m"})
         words = ("apply", host.write_application(changed))
         host.wait(lambda: "unparks any entities that an operator" in host.shoal(*words)[1], "the plan warns")
-        host.apply(changed)
+        host.apply(changed, "--allow", "reset")
         self.assertEqual(1, self.ask(host, "clerk", "id1", "count"))
 
     def test_a_parking_and_its_end_outlast_a_kill(self):

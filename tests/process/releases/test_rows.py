@@ -48,6 +48,7 @@ class Rows(DepotCase):
         for entity in IDS:
             self.ask(host, "depot", entity, "deliver", {"articles": 20_000, "amount": 1})
         self.shoal(host, "module", "load", MODULES[3], "--allow", "stored-data")
+        self.wait_why(host, "rows of the collection 'stock'")
         self.shoal(host, "type", "drop-rows", "depot", "stock", "--yes")
         self.assertEqual(0, host.stop())
         host.start_ready()
