@@ -139,17 +139,22 @@ Result<std::vector<ShardName>> expected_shards(JournalReader& reader, const jour
   std::set<std::pair<std::string, ShardId>> found;
   for (const ShardName& name : shards) found.emplace(name.type, name.shard);
   for (const auto& known : memory.shards()) {
-    if (!journal::is_internal_type(known.log) && !found.contains({known.log, known.shard}))
-      shards.push_back({known.log, known.shard});
+    if (!found.contains({known.log, known.shard})) shards.push_back({known.log, known.shard});
   }
   return shards;
 }
 
 Result<void> check_extent(const OpenJournal& opened, const journal::LogMemory& memory,
                           const ShardName& name) {
-  if (journal::is_internal_type(name.type)) return success();
-  SHOAL_TRY(id, journal::read_log_id(*opened.storage, name.type));
   SHOAL_TRY(found, opened.reader->find(name));
+  if (journal::is_internal_type(name.type)) {
+    const auto is_remembered = [&](const auto& known) {
+      return known.log == name.type && known.shard == name.shard;
+    };
+    if (!found.chain.empty() || std::ranges::none_of(memory.shards(), is_remembered)) return success();
+    return error(ErrorCode::refused, "its log is missing, although a host has used it");
+  }
+  SHOAL_TRY(id, journal::read_log_id(*opened.storage, name.type));
   const journal::Sequence last(found.chain.empty() ? 0 : found.chain.back().end_sequence->value - 1);
   return memory.check(name.type, name.shard, id, last);
 }

@@ -141,12 +141,13 @@ class ShorterLog(JournalCase):
 
     def test_a_copy_that_lacks_a_claim_or_a_type_fails_by_itself(self):
         self.run_once(self.host(), 1)
-        for number, missing in enumerate((None, "register/0/*", "register")):
+        for number, missing in enumerate((None, "register/0/*", "register", "_application")):
             copy = pathlib.Path(shutil.copytree(self.journal, self.files / f"copy{number}"))
             for path in (copy / "shards").glob(missing) if missing else ():
                 shutil.rmtree(path) if path.is_dir() else path.unlink()
             done = subprocess.run([SHOAL, "journal", "verify", copy], capture_output=True, check=False)
-            self.assertEqual((bool(missing),) * 2, (done.returncode, b"register" in done.stderr), done)
+            is_named = (missing or "register").split("/")[0].encode() in done.stderr
+            self.assertEqual((bool(missing),) * 2, (done.returncode, is_named), done)
 
     def test_tells_arrive_after_their_sender_has_lost_records(self):
         types = {f"types.{name}": {"durability": "state", "shards": 1} for name in ("chest", "purse")}
