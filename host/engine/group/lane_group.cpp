@@ -444,9 +444,9 @@ void LaneGroup::set_paused_sources(const std::set<std::string>& entries) {
   follow_pauses();
 }
 
-void LaneGroup::set_source_streams(std::map<std::string, std::string> streams) {
+void LaneGroup::set_source_streams(PausedSources::Streams streams) {
   const std::lock_guard lock(mutex_);
-  pauses_.streams = std::move(streams);
+  pauses_.follow(std::move(streams));
   follow_pauses();
 }
 

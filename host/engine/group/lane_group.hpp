@@ -241,7 +241,7 @@ class LaneGroup {
   // These two set the members of PausedSources. A paused source reads nothing, whether or not it is held, and
   // also when it is opened later. [any-thread]
   void set_paused_sources(const std::set<std::string>& entries);
-  void set_source_streams(std::map<std::string, std::string> streams);
+  void set_source_streams(PausedSources::Streams streams);
   PausedSources pauses() const;
   std::set<std::string> paused_sources() const;
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.

@@ -36,13 +36,14 @@ Result<void> restore_paused_sources(const config::Config& config, engine::LaneGr
   return success();
 }
 
-// Further topics do not count, so that one can be added together with the new name.
 void follow_source_names(const config::Config& config, engine::LaneGroup& lanes) {
-  std::map<std::string, std::string> streams;
+  engine::PausedSources::Streams streams;
   for (const config::Source& source : config.sources) {
-    const std::string stream =
-        fmt::format("{} {} {}", log_name_of(config, source.type), source.offsets_name, source.topics.front());
-    streams[source.name] = journal::hex(journal::crc32c(stream), 8);
+    for (const std::string& topic : source.topics) {
+      const std::string stream =
+          fmt::format("{} {} {}", log_name_of(config, source.type), source.offsets_name, topic);
+      streams[source.name].push_back(journal::hex(journal::crc32c(stream), 8));
+    }
   }
   lanes.set_source_streams(std::move(streams));
 }
