@@ -10,6 +10,7 @@ namespace shoal::engine {
 
 namespace {
 
+constexpr std::uint64_t ticks_between_notes = 10;
 constexpr std::size_t ticks_a_sweep = 100;  // so each entity is examined every 10 s
 constexpr std::size_t examined_a_tick_min = 256;
 // A round of turns creates a few thousand entities at most.
@@ -40,25 +41,34 @@ std::int64_t partition_finished_until_ms(const SourceReader& reader, LanePartiti
 }
 
 // The counters begin anew with each host, so only the logs know of a receiver while its sender is paused.
-void add_receivers(const LaneType& type, const Shard& shard, std::set<std::uint32_t>& receivers) {
-  Annotations& annotations = shard.journal()->annotations();
+void note_receivers(const LaneType& type, const Shard& shard) {
   const auto note = [&](std::uint32_t receiver, std::uint64_t) {
-    annotations.set({Annotations::Kind::receiver, std::to_string(receiver), 1});
+    shard.journal()->annotations().set({Annotations::Kind::receiver, std::to_string(receiver), 1});
   };
   type.memory->edges().messages.for_each(note);
   for (const auto& [target, window] : shard.tells().windows().all()) {
     if (!window.forwards()) note(journal::type_number(window.type).value, 0);
   }
-  for (const auto& [name, value] : annotations.of(Annotations::Kind::receiver))
+}
+
+void add_receivers(const LaneType& type, const Shard& shard, std::set<std::uint32_t>& receivers) {
+  note_receivers(type, shard);
+  for (const auto& [name, value] : shard.journal()->annotations().of(Annotations::Kind::receiver))
     receivers.insert(parse_number<std::uint32_t>(name).value_or(0));
 }
 
 }  // namespace
 
+// Receivers are also noted while no type expires, since one may begin to when its sender is already paused.
 void ExpiryRun::tick() {
   jobs_.clear();
+  const bool notes_receivers = ++ticks_ % ticks_between_notes == 0;
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.policy.erase_after) plan(type);
+    if (!notes_receivers || type.plan.policy.durability == Durability::none) continue;
+    type.for_each_shard([&](const Shard& shard) {
+      if (shard.is_open()) note_receivers(type, shard);
+    });
   }
 }
 

@@ -51,6 +51,7 @@ class ExpiryRun : public LanePart {
   const LaneSources& sources_;
   std::map<TypeNumber, std::int64_t> horizons_ms_;
   std::map<TypeNumber, ExpiryClock> clocks_;
+  std::uint64_t ticks_ = 0;
   std::vector<Job> jobs_;  // at most one for each shard
 };
 
