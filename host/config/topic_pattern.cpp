@@ -1,5 +1,6 @@
 #include "host/config/topic_pattern.hpp"
 
+#include <algorithm>
 #include <cctype>
 
 #include "shoal/base/assert.hpp"
@@ -52,6 +53,12 @@ bool TopicPattern::matches(const std::string& topic) const {
 void TopicPattern::Free::operator()(regex_t* expression) const {
   regfree(expression);
   delete expression;
+}
+
+bool selects_topic(const std::vector<std::string>& selectors, const std::string& topic) {
+  return std::ranges::any_of(selectors, [&topic](const std::string& selector) {
+    return is_topic_pattern(selector) ? TopicPattern(selector).matches(topic) : selector == topic;
+  });
 }
 
 }  // namespace shoal::config

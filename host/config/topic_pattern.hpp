@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "shoal/base/result.hpp"
 
@@ -32,5 +33,8 @@ class TopicPattern {
   };
   std::unique_ptr<regex_t, Free> expression_;
 };
+
+// Whether one of the names or valid patterns selects the topic.
+bool selects_topic(const std::vector<std::string>& selectors, const std::string& topic);
 
 }  // namespace shoal::config

@@ -191,20 +191,20 @@ Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, 
   const Document::Element* table =
       current.find(Document::Kind::type, settings.renamed_from.empty() ? type : settings.renamed_from);
   const bool has_log =
-      table != nullptr && application::is_durable(*table) &&
-      (!settings.renamed_from.empty() || (running != types.end() && running->second.shards > 0));
+      shapes.log_of(type) ||
+      (table != nullptr && application::is_durable(*table) &&
+       (!settings.renamed_from.empty() || (running != types.end() && running->second.shards > 0)));
   if (settings.durability == config::Durability::none || settings.partitioner != "auto" ||
       settings.has_workers() || !suffix || has_log)
     return success();
-  std::map<std::string, std::uint32_t> topics;
-  for (const config::Source& source : config.sources) {
-    if (source.type != type || fitting_suffix(source) != suffix) continue;
-    for (const std::string& topic : source.topics) {
-      if (config::is_topic_pattern(topic)) return success();
-      const Result<std::uint32_t> count = client.partition_count(topic, topic_timeout);
-      if (count && settings.shards.value_or(count.value()) > 1) topics[topic] = count.value();
-    }
-  }
+  SHOAL_TRY(topics, client.topics(topic_timeout));
+  std::erase_if(topics, [&](const auto& topic) {
+    const auto reads = [&](const config::Source& source) {
+      return source.type == type && fitting_suffix(source) == suffix &&
+             config::selects_topic(source.topics, topic.first);
+    };
+    return settings.shards.value_or(topic.second) == 1 || std::ranges::none_of(config.sources, reads);
+  });
   if (topics.empty()) return success();
   SHOAL_TRY(keys, sources::sample_keys(config, type, topics));
   if (kafka::fitting_partitioners(keys).size() <= 1) return success();

@@ -88,6 +88,9 @@ class ApplyRefusals(HostCase):
 
         refusal = self.host.apply(with_type("register", "empty"), code=1)
         self.assertRegex(" ".join(refusal.split()), 'types.register.partitioner .*"crc32" for librdkafka')
+        by_pattern = with_type("register", "empty")
+        by_pattern["sources"][-1] |= {"topics": ["^empt"], "dead_letter_topic": ""}
+        self.assertIn("types.register.partitioner", self.host.apply(by_pattern, code=1))
         application = with_type("register", "empty", partitioner="crc32")
         self.host.apply(application)
         self.host.apply(with_type("account", "keyed"), "--allow", "reset")

@@ -114,16 +114,13 @@ const config::Source* source_of_letter(const config::Config& config, const engin
   if (letter.kind != engine::LetterKind::record && letter.kind != engine::LetterKind::reply) return nullptr;
   if (!letter.number(letter_header::source_offset)) return nullptr;
   const std::string topic(letter.header(letter_header::source_topic).value_or(""));
-  const auto matches = [&topic](const std::string& named) {
-    return config::is_topic_pattern(named) ? config::TopicPattern(named).matches(topic) : named == topic;
-  };
   const auto likeness = [&letter](const config::Source& source) {
     return std::pair(letter.header(letter_header::source_group) == source.group,
                      letter.message == source.message);
   };
   const config::Source* best = nullptr;
   for (const config::Source& source : config.sources) {
-    if (source.type != letter.type || std::ranges::none_of(source.topics, matches)) continue;
+    if (source.type != letter.type || !config::selects_topic(source.topics, topic)) continue;
     if (best == nullptr || likeness(source) > likeness(*best)) best = &source;
   }
   return best;
