@@ -307,8 +307,10 @@ bool TopicWatch::answer(Source& source, const engine::PartitionEvent& question) 
     const auto first =
         first_new(question.topic, question.partition, question.missing_ms.value_or(-1), question.next);
     if (!first) return false;
-    verdict.reason += fmt::format("; {}; {}", seek_step(source.config->name, {{name, *first}}),
-                                  reset_step(source.config->name));
+    verdict.reason += fmt::format(
+        "; {}; that offset follows from the timestamps, so if the topic was recreated with only new records, "
+        "seek --to earliest instead; {}",
+        seek_step(source.config->name, {{name, *first}}), reset_step(source.config->name));
   }
   if (!verdict.reason.empty()) spdlog::error("source {}: {}: {}", source.config->name, name, verdict.reason);
   {

@@ -122,6 +122,17 @@ class JournalPositions(HostCase):
             host.wait_equal(90, lambda: host.ask(TYPE, "sum", "look")[1].get("sum"), "the sum")
             self.wait_ready(host)
 
+    def test_a_seek_to_the_start_of_a_recreated_topic_keeps_the_states(self):
+        host = self.begin("anew", 40)
+        self.recreate("anew", 10)
+        host.start()
+        self.wait_unhealthy(host, "anew/0", "seek --to earliest instead")
+        for words in ("pause ones", "seek ones --to earliest --yes", "resume ones"):
+            code, _, err = host.shoal("source", *words.split(), seconds=120)
+            self.assertEqual(0, code, err)
+        host.wait_finished(10)
+        self.check_sum(host, 50)
+
     def test_a_topic_recreated_with_fewer_records(self):
         host = self.begin("fewer", 40)
         self.recreate("fewer", 10)
