@@ -25,8 +25,8 @@ std::string seek_step(const std::string& source, const std::map<std::string, Off
     options += fmt::format("{}{}={}", options.empty() ? "" : " --to ", partition, offset.value);
   return fmt::format(
       "to keep the states and continue with the first new record, run 'shoal source pause {0}', "
-      "'shoal source seek {0} --to {1} --yes' and 'shoal source resume {0}'",
-      source, options);
+      "'shoal source seek {0} --to {target} --yes' and 'shoal source resume {0}'",
+      source, fmt::arg("target", options));
 }
 
 std::string reset_step(const std::string& source) {

@@ -164,7 +164,7 @@ class Quotas(HostCase):
         self.limit_producers(10_000)
         host = self.make_host("in", dead_letter_topic="").start_ready()
         why = host.wait(lambda: "kafka_throttled" in (out := host.shoal("why")[1]) and out, "the warning")
-        self.assertIn("broker 1 has delayed", why)
+        self.assertIn(f"broker {self.bootstrap} has delayed", why)
 
 
 if __name__ == "__main__":

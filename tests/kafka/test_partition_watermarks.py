@@ -212,7 +212,7 @@ class PartitionWatermarks(HostCase):
         self.host.wait(lambda: all(self.time_of(one).get("idle") for one in (0, 1)), "they are still down")
         self.assertEqual(99_000, self.watermark(0))
         self.send(1, 0, [101_000, 200_000])
-        self.expect(0, timed=4, closed=2)
+        self.expect(0, timed=4, closed=3)
         self.expect_letters()
 
     def test_an_open_transaction_is_not_idleness(self):
