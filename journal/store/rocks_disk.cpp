@@ -3,6 +3,7 @@
 #define XXH_INLINE_ALL 1
 #include <xxhash.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -33,6 +34,16 @@ bool is_intact(const Slice& block) {
          load<std::uint32_t>(block.data() + size + 1);
 }
 
+// A read is of one block, except when a file is opened: the read of its index is then aligned, and so begins
+// at offset 0 if the preceding blocks are smaller than the alignment.
+bool begins_with_intact_block(const Slice& read, std::size_t alignment) {
+  if (is_intact(read)) return true;
+  for (std::size_t size = 0; size < std::min(read.size(), alignment); ++size) {
+    if (is_intact({read.data(), size})) return true;
+  }
+  return false;
+}
+
 class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
  public:
   using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
@@ -41,7 +52,7 @@ class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
                 char* scratch, IODebugContext* context) const override {
     IOStatus status = target()->Read(offset, bytes, options, result, scratch, context);
     if (offset == 0 && !status.ok()) first_block_error = status;
-    if (offset == 0 && status.ok() && !is_intact(*result))
+    if (offset == 0 && status.ok() && !begins_with_intact_block(*result, GetRequiredBufferAlignment()))
       first_block_error = rocksdb::Status::Corruption("block checksum mismatch");
     return status;
   }

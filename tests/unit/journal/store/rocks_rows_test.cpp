@@ -4,6 +4,8 @@
 #include <random>
 #include <thread>
 
+#include "journal/store/rocks_opening.hpp"
+#include "journal/store/rocks_options.hpp"
 #include "journal/store/store_codec.hpp"
 #include "tests/store_order.hpp"
 #include "tests/unit/journal/store/rocks_store_fixture.hpp"
@@ -108,6 +110,28 @@ TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
   const auto scanned = store_->scan_rows(stored_shard, all);
   ASSERT_FALSE(scanned) << scanned.value().rows.size();
   EXPECT_EQ(scanned.error().code, ErrorCode::refused);
+}
+
+// The database opens only a few files at once, so the scan has to open the others.
+TEST_F(RocksRowsTest, ASmallFileIsNotTakenForADamagedOne) {
+  const auto env = rocksdb::NewCompositeEnv(std::make_shared<RocksDisk>());
+  rocksdb::Options options = database_options(1 << 20, env.get());
+  options.disable_auto_compactions = true;
+  const std::string directory = root_ / "small";
+  rocksdb::DB* database = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open(options, directory, &database).ok());
+  for (int file = 0; file < 40; ++file)
+    EXPECT_TRUE(database->Put({}, std::to_string(file), "value").ok() && database->Flush({}).ok());
+  delete database;
+  ASSERT_TRUE(rocksdb::DB::Open(options, directory, &database).ok());
+  RocksDisk::take_first_block_error().PermitUncheckedError();
+  std::unique_ptr<rocksdb::Iterator> at(database->NewIterator(in_total_order()));
+  int rows = 0;
+  for (at->SeekToFirst(); at->Valid(); at->Next()) ++rows;
+  EXPECT_EQ(rows, 40);
+  EXPECT_EQ(RocksDisk::take_first_block_error().ToString(), "OK");
+  at.reset();
+  delete database;
 }
 
 // The damage covers the block in which the second shard's rows begin, so each scan of them reads it.
