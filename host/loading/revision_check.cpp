@@ -183,7 +183,7 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
   return success();
 }
 
-// A durable type keeps its partitioner for good, so a new one may take it only from keys that settle it.
+// A durable type's partitioner is permanent, so a new one may take it only from keys that settle it.
 Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, const std::string& type) {
   const config::EntityType& settings = settings_of(config, type);
   const auto running = types.find(type);
@@ -210,7 +210,7 @@ Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, 
   if (kafka::fitting_partitioners(keys).size() <= 1) return success();
   verdict.problems.push_back(
       fmt::format("topic {0} has too few keys to show how its producers map keys to partitions, and the "
-                  "durable type {1} would keep a guess for good: set types.{1}.partitioner to \"murmur2{2}\" "
+                  "durable type {1} cannot correct a guess: set types.{1}.partitioner to \"murmur2{2}\" "
                   "for the Java client, Kafka Streams, Kafka Connect and Shoal, to \"crc32{2}\" for "
                   "librdkafka (kcat, and Confluent's clients for Python, Go and .NET), or to \"fnv1a{2}\" "
                   "for Sarama",

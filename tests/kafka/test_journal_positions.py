@@ -84,15 +84,18 @@ class JournalPositions(HostCase):
         self.check_sum(host, 40)
         self.assertEqual(0, host.stop())
 
+    def seek(self, host, options):
+        for words in ("pause ones", f"seek ones {options} --yes", "resume ones"):
+            code, _, err = host.shoal("source", *words.split(), seconds=120)
+            self.assertEqual(0, code, err)
+
     def test_the_advice_for_a_topic_recreated_while_it_is_read_works(self):
         host = self.begin("advice", 40).start_ready()
         self.produce_ones("advice", 1)
         host.wait_finished(1)
         self.recreate("advice", 10)
         self.wait_unhealthy(host, "recreated", "seek ones --to earliest --reset-state")
-        for words in ("pause ones", "seek ones --to earliest --reset-state --yes", "resume ones"):
-            code, _, err = host.shoal("source", *words.split(), seconds=120)
-            self.assertEqual(0, code, err)
+        self.seek(host, "--to earliest --reset-state")
         host.wait_finished(10)
         self.check_sum(host, 10)
         self.wait_ready(host)
@@ -123,13 +126,11 @@ class JournalPositions(HostCase):
             self.wait_ready(host)
 
     def test_a_seek_to_the_start_of_a_recreated_topic_keeps_the_states(self):
-        host = self.begin("anew", 40)
-        self.recreate("anew", 10)
+        host = self.begin("backfill", 40)
+        self.recreate("backfill", 10)
         host.start()
-        self.wait_unhealthy(host, "anew/0", "seek --to earliest instead")
-        for words in ("pause ones", "seek ones --to earliest --yes", "resume ones"):
-            code, _, err = host.shoal("source", *words.split(), seconds=120)
-            self.assertEqual(0, code, err)
+        self.wait_unhealthy(host, "backfill/0", "seek --to earliest instead")
+        self.seek(host, "--to earliest")
         host.wait_finished(10)
         self.check_sum(host, 50)
 

@@ -48,17 +48,9 @@ bool Bookmarks::exists(const Bookmark& bookmark) const {
 }
 
 std::vector<std::string> Bookmarks::topics_of(const config::Source& source) const {
-  std::vector<config::TopicPattern> patterns;
-  for (const std::string& topic : source.topics) {
-    if (config::is_topic_pattern(topic)) patterns.emplace_back(topic);
-  }
   std::vector<std::string> names;
   for (const auto& topic : topics_) {
-    const auto matches = [&topic](const config::TopicPattern& pattern) {
-      return pattern.matches(topic.first);
-    };
-    if (std::ranges::count(source.topics, topic.first) > 0 || std::ranges::any_of(patterns, matches))
-      names.push_back(topic.first);
+    if (config::selects_topic(source.topics, topic.first)) names.push_back(topic.first);
   }
   return names;
 }

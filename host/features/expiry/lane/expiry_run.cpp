@@ -40,7 +40,7 @@ std::int64_t partition_finished_until_ms(const SourceReader& reader, LanePartiti
   return partition.input_time().advance_ms(is_idle ? partition.position() : partition.ledger().committable());
 }
 
-// The counters begin anew with each host, so only the logs know of a receiver while its sender is paused.
+// A restart resets the counters, so only the logs know of a receiver while its sender is paused.
 void note_receivers(const LaneType& type, const Shard& shard) {
   const auto note = [&](std::uint32_t receiver, std::uint64_t) {
     shard.journal()->annotations().set({Annotations::Kind::receiver, std::to_string(receiver), 1});
