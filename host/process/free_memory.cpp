@@ -8,6 +8,7 @@
 
 // Only the main executable links mimalloc. Test programs and sanitizer builds use the C library's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
+extern "C" [[gnu::weak]] void mi_option_set(int option, long value) noexcept;
 extern "C" [[gnu::weak]] void mi_register_deferred_free(void (*callback)(bool, unsigned long long, void*),
                                                         void* argument) noexcept;
 
@@ -18,6 +19,8 @@ namespace {
 constexpr std::chrono::nanoseconds collection_interval_min = std::chrono::seconds{2};
 // A thread with a large heap collects less often, so that the pauses do not show in its latency percentiles.
 constexpr int interval_per_collection_time = 5'000;
+constexpr int purge_delay_option = 15;  // mi_option_purge_delay, or mi_option_decommit_delay before 2.1.2
+constexpr long purge_delay_ms = 25;
 
 std::chrono::nanoseconds read_clock(clockid_t clock) {
   timespec now{};
@@ -40,6 +43,11 @@ void collect_if_due(bool is_collecting, unsigned long long /*heartbeat*/, void* 
 
 void release_free_memory_periodically() {
   if (mi_register_deferred_free != nullptr) mi_register_deferred_free(collect_if_due, nullptr);
+}
+
+void set_freed_pages(FreedPages pages) {
+  if (mi_option_set != nullptr)
+    mi_option_set(purge_delay_option, pages == FreedPages::kept ? purge_delay_ms : 0);
 }
 
 void release_free_memory() {

@@ -13,4 +13,9 @@ void release_free_memory();
 // again, so each thread grows towards its peak in every size. Call it before other threads start.
 void release_free_memory_periodically();
 
+// Whether the allocator keeps freed pages mapped for a while. That saves page faults, but an idle thread may
+// then keep the peak of its buffers. [any-thread]
+enum class FreedPages { kept, released };
+void set_freed_pages(FreedPages pages);
+
 }  // namespace shoal::process

@@ -36,13 +36,14 @@ if LONG:
     MEMORY_BYTES = LIMIT_BYTES
     STATE_BYTES = LIMIT_BYTES * 9 // 2  # the store's files lack the rows that are still in memory
     MEMORY, JOURNAL = {}, {}
+    TAILS_BYTES_MAX = 150 * MIB  # a tail has up to twice the default checkpoint_size, and is read twice
 else:
     LIMIT_BYTES = 256 * MIB
     MEMORY_BYTES = LIMIT_BYTES // 100
     STATE_BYTES = 96 * MIB
     MEMORY, JOURNAL = {"row_memory_percent": 1}, {"checkpoint_size": "1MiB"}
+    TAILS_BYTES_MAX = 80 * MIB  # the logs' tails take about half of that, whatever the size of the state
 ORDERS = STATE_BYTES // NOTE_BYTES
-TAILS_BYTES_MAX = 80 * MIB  # the logs' tails take about half of that, whatever the size of the state
 
 
 class LargeShards(SharedShards):
@@ -53,8 +54,10 @@ class LargeShards(SharedShards):
         self.peak_bytes = 0  # of all processes so far
 
     def note_peak(self):
-        peaks = [memory_bytes(host.process.pid, "VmHWM") for host in self.running]
-        self.peak_bytes = max(self.peak_bytes, *peaks)
+        """The smallest limit does not cover the program's mapped files, which the kernel can reclaim."""
+        for host in self.running:
+            files_bytes = memory_bytes(host.process.pid, "RssFile") if LONG else 0
+            self.peak_bytes = max(self.peak_bytes, memory_bytes(host.process.pid, "VmHWM") - files_bytes)
 
     def has_standbys(self):
         standbys = caught_up_standbys(self.running[0])

@@ -36,7 +36,10 @@ void MemoryShedder::measure(Clock::time_point now) {
   check_due_ = std::max(check_due_ + options_.interval, now + options_.interval / 2);
   const std::uint64_t process_bytes = options_.used_bytes();
   const bool was_high = pressure_.is_high();
+  const bool was_above = pressure_.is_above_threshold();
   const auto factor = pressure_.update(process_bytes, now - std::exchange(measured_at_, now));
+  if (pressure_.is_above_threshold() != was_above)
+    process::set_freed_pages(was_above ? process::FreedPages::kept : process::FreedPages::released);
   report(process_bytes, was_high);
   if (!factor && !was_high) return;
   const std::uint64_t floor_bytes =

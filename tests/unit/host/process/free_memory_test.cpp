@@ -1,9 +1,11 @@
-// Goal: a thread does not keep pages that another thread has emptied. Method: counts its pages in mimalloc.
+// Goal: the allocator does not keep empty pages. Method: asks mimalloc and the kernel for them.
 #include "host/process/free_memory.hpp"
 
 #include <gtest/gtest.h>
 #include <mimalloc.h>
+#include <sys/mman.h>
 
+#include <cstring>
 #include <thread>
 #include <vector>
 
@@ -37,6 +39,24 @@ TEST(FreeMemory, ThreadsKeepReleasingPagesThatOthersHaveEmptied) {
       EXPECT_TRUE(comes_true([&] { return count_pages() < before - blocks.size() / 2; }));
     }
   }).join();
+}
+
+TEST(FreeMemory, FreedPagesCanBeReleasedAtOnce) {
+  constexpr std::size_t size = 4 << 20;
+  const auto is_resident_after_free = [] {
+    void* const neighbour = mi_malloc(size);  // keeps the segment in use
+    auto* const block = static_cast<char*>(std::memset(mi_malloc_aligned(size, 65'536), 1, size));
+    mi_free(block);
+    mi_collect(false);
+    unsigned char residency = 0;
+    EXPECT_EQ(::mincore(block + size / 2, 1, &residency), 0);
+    mi_free(neighbour);
+    return (residency & 1U) != 0;
+  };
+  set_freed_pages(FreedPages::released);
+  EXPECT_FALSE(is_resident_after_free());
+  set_freed_pages(FreedPages::kept);
+  EXPECT_TRUE(comes_true(is_resident_after_free));
 }
 
 }  // namespace
