@@ -3,8 +3,8 @@
 // predicate that is true for a prefix of the items in their order, and false for the rest.
 //
 // An inner node has a copy of each child's first item. A node's arrays grow and shrink in small steps, so
-// nodes are never merged, and are freed when they are empty. The class is not thread safe. A pointer to an
-// item is valid until the next change.
+// nodes are never merged, and are freed when they are empty. Even searches are not thread safe. A pointer to
+// an item is valid until the next change.
 
 #include <algorithm>
 #include <cstddef>
@@ -17,26 +17,19 @@ namespace shoal::engine {
 template <class Item>
 class BTree {
  public:
+  BTree() = default;
+  BTree(const BTree&) = delete;
+  BTree& operator=(const BTree&) = delete;
+
   // Returns the last item within the bound, or null.
   template <class Bound>
   const Item* last_within(const Bound& bound) const {
-    for (const Node* node = &root_;;) {
-      const std::size_t count = count_within(*node, bound);
-      if (count == 0) return nullptr;
-      if (node->is_leaf()) return &node->items[count - 1];
-      node = &node->children[count - 1];
-    }
+    return point_at(bound) ? &finger_.leaf->items[finger_.count - 1] : nullptr;
   }
   // Returns the first item beyond the bound, or null.
   template <class Bound>
   const Item* first_beyond(const Bound& bound) const {
-    const Item* found = nullptr;
-    for (const Node* node = &root_;;) {
-      const std::size_t count = count_within(*node, bound);
-      if (count < node->items.size()) found = &node->items[count];
-      if (count == 0 || node->is_leaf()) return found;
-      node = &node->children[count - 1];
-    }
+    return point_at(bound) ? finger_.beyond() : first();
   }
   const Item* first() const { return root_.items.empty() ? nullptr : &root_.items.front(); }
   // Calls `visit` for the items beyond the bound, in order, until it returns false. Returns false if it has.
@@ -48,16 +41,27 @@ class BTree {
   // Inserts the item directly after the bound.
   template <class Bound>
   void insert(const Bound& bound, const Item& item) {
+    if (point_at(bound) && finger_.leaf->items.size() < node_items_max)
+      return insert_at(finger_.leaf->items, finger_.count++, item);
     change(root_, bound, [&item](Node& leaf, std::size_t count) { insert_at(leaf.items, count, item); });
     adjust_root();
   }
   // These two functions change the last item within the bound. Requires: there is one.
   template <class Bound>
   void replace(const Bound& bound, const Item& item) {
+    if (point_at(bound) && finger_.count > 1) {
+      finger_.leaf->items[finger_.count - 1] = item;
+      return;
+    }
     change(root_, bound, [&item](Node& leaf, std::size_t count) { leaf.items[count - 1] = item; });
+    adjust_root();
   }
   template <class Bound>
   void erase(const Bound& bound) {
+    if (point_at(bound) && finger_.count > 1) {
+      --finger_.count;
+      return erase_range(finger_.leaf->items, finger_.count, finger_.count + 1);
+    }
     change(root_, bound, [](Node& leaf, std::size_t count) { erase_range(leaf.items, count - 1, count); });
     adjust_root();
   }
@@ -91,6 +95,47 @@ class BTree {
     std::vector<Item> items;
     std::vector<Node> children;
   };
+
+  // Where the last search has ended. The operations of a turn are mostly neighbours, and then need no
+  // descent.
+  struct Finger {
+    const Item* beyond() const { return count < leaf->items.size() ? &leaf->items[count] : after_leaf; }
+
+    Node* leaf = nullptr;
+    std::size_t count = 0;  // of the leaf's items within the bound; at least 1
+    const Item* after_leaf = nullptr;
+  };
+
+  // Moves the finger to the bound. Returns false if no item is within it.
+  template <class Bound>
+  bool point_at(const Bound& bound) const {
+    if (finger_.leaf != nullptr && bound(finger_.leaf->items[finger_.count - 1])) {
+      for (const std::size_t last = finger_.count + 1; finger_.count <= last; ++finger_.count) {
+        const Item* const beyond = finger_.beyond();
+        if (beyond == nullptr || !bound(*beyond)) return true;
+        if (beyond == finger_.after_leaf) break;
+      }
+    }
+    finger_ = {};
+    const Item* after = nullptr;
+    for (Node* node = &root_;;) {
+      if (node->is_leaf()) prefetch(node->items);
+      const std::size_t count = count_within(*node, bound);
+      if (count == 0) return false;
+      if (node->is_leaf()) {
+        finger_ = {node, count, after};
+        return true;
+      }
+      if (count < node->items.size()) after = &node->items[count];
+      node = &node->children[count - 1];
+    }
+  }
+  // A binary search would wait for each cache line in turn.
+  static void prefetch(const std::vector<Item>& items) {
+    constexpr std::size_t items_per_line = std::max<std::size_t>(64 / sizeof(Item), 1);
+    for (std::size_t index = 0; index < items.size(); index += items_per_line)
+      __builtin_prefetch(&items[index]);
+  }
 
   template <class Element>
   static auto at(std::vector<Element>& all, std::size_t index) {
@@ -175,7 +220,9 @@ class BTree {
     insert_at(node.items, index + 1, right.items.front());
     insert_at(node.children, index + 1, std::move(right));
   }
+  // Ends each change that may have touched more than the finger's leaf.
   void adjust_root() {
+    finger_ = {};
     while (root_.children.size() == 1) {
       Node only = std::move(root_.children.front());
       root_ = std::move(only);
@@ -187,7 +234,8 @@ class BTree {
     adjust_child(root_, 0);
   }
 
-  Node root_;
+  mutable Node root_;  // a search only takes its address for the finger
+  mutable Finger finger_;
   std::vector<Node> garbage_;
 };
 
