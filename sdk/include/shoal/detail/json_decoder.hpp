@@ -12,6 +12,7 @@
 #include "shoal/detail/json_grammar.hpp"
 #include "shoal/detail/json_number.hpp"
 #include "shoal/detail/json_writer.hpp"
+#include "shoal/detail/known_keys.hpp"
 #include "shoal/detail/read_cursor.hpp"
 #include "shoal/detail/value_reader.hpp"
 
@@ -20,6 +21,8 @@ namespace shoal::detail {
 // A parser for ValueReader. Its errors never quote the input.
 class JsonParser : public ReadCursor {
  public:
+  static constexpr bool predicts_keys = true;
+
   explicit JsonParser(std::string_view text) : ReadCursor(text) {
     constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
     if (text.starts_with(byte_order_mark)) at_ += byte_order_mark.size();
@@ -76,6 +79,46 @@ class JsonParser : public ReadCursor {
       at_ = at = after + 1;
     }
     return key();
+  }
+
+  // Consumes the known key that comes next, and advances `place` beyond it. It may first skip whole members
+  // that have known keys and no field. Returns null at any other key, and at the end of the object.
+  [[gnu::always_inline]] const KnownKeys::Key* next_known_key(KnownKeys::Link*& place) {
+    const char* at = at_;
+    KnownKeys::Key* key = place->get();
+    while (key != nullptr) {
+      if (end_ - at < key->size || !same_text(key->text(), {at, key->size})) {
+        key = key->alternative.get();
+        continue;
+      }
+      at += key->size;
+      place = &key->next;
+      if (key->field != field_count_max) break;
+      const char* const after = grammar().scalar(grammar().space(at));
+      if (after == nullptr) break;
+      at = after;
+      key = place->get();
+    }
+    at_ = at;
+    return key;
+  }
+
+  // The next key's name, and its text as KnownKeys has it. The text is empty if the key is malformed or has
+  // an escape, or if the object ends.
+  struct KeyText {
+    std::string_view name;
+    std::string_view text;
+  };
+  KeyText peek_key(bool is_first) const {
+    const char* quote = grammar().space(at_);
+    if (!is_first && !grammar().is_at(quote, ',')) return {};
+    if (!is_first) quote = grammar().space(quote + 1);
+    const char* const after = grammar().string(quote);
+    if (after == nullptr) return {};
+    const std::string_view name(quote + 1, after - 1);
+    const char* const colon = grammar().space(after);
+    if (!grammar().is_at(colon, ':') || name.find('\\') != std::string_view::npos) return {};
+    return {name, {at_, colon + 1}};
   }
 
   [[gnu::always_inline]] std::string_view skip() {

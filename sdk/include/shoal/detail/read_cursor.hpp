@@ -53,6 +53,8 @@ class ReadCursor {
 
   // Whether a message may have an array in place of a struct. A parser can redefine it.
   static constexpr bool has_positional_structs = false;
+  // Whether the parser has `next_known_key` and `peek_key`, which use KnownKeys.
+  static constexpr bool predicts_keys = false;
 
   // Requires: `input` outlives this object.
   explicit ReadCursor(std::string_view input)

@@ -114,7 +114,7 @@ struct RowView {
     const PreservingView<Value> preserving{&next, unknown};
     const ValueView current = unknown == nullptr ? ValueView::of(next) : preserving.view();
     if constexpr (sizeof...(Older) == 0) {
-      msgpack.encode(current, out);
+      if (unknown != nullptr || !write_flat<SHOAL_CODEC_MSGPACK>(next, out)) msgpack.encode(current, out);
     } else {
       std::uint32_t version = 1 + sizeof...(Older);
       RowEnvelope::begin(1 + revertible_count<Value>(Types<Older...>{}), out);

@@ -58,7 +58,7 @@ class ValueReader {
   }
 
   // `start` is the position of the token.
-  [[gnu::always_inline]] void assign(ValueSlot slot, const Token token, const char* start) {
+  [[gnu::always_inline]] void assign(ValueSlot slot, const Token& token, const char* start) {
     for (; slot.target->kind == Kind::optional; slot = slot.target->child(slot.value, 0)) {
       if (token.kind == Token::Kind::null) return slot.target->clear(slot.value);
     }
@@ -310,7 +310,11 @@ class ValueReader {
     const std::uint64_t wanted = options_.input == Input::message ? target.name_filter : UINT64_MAX;
     FieldSet<fields_max> seen;
     std::size_t expected = 0;
-    for (std::uint64_t index = 0; in_.has_member(size, index); ++index) {
+    std::uint64_t index = 0;
+    if constexpr (Parser::predicts_keys) {
+      if (options_.input == Input::message) index = read_known_keys(target, slots, step, seen) ? 1 : 0;
+    }
+    for (; in_.has_member(size, index); ++index) {
       const std::string_view name = in_.key_among(wanted);
       const std::size_t field = find_field(target, name, expected);
       if (field == field_count_max) {
@@ -321,14 +325,46 @@ class ValueReader {
         }
         continue;
       }
-      step.name = &target.names[field];
-      if (seen.contains(field)) in_.fail("duplicate field");
-      seen.insert(field);
+      begin_field(target, field, step, seen);
       expected = field + 1;
       read(slots[field]);
       step.name = nullptr;
     }
     leave_struct(target, seen);
+  }
+
+  // Reads members for as long as their keys are known or can be added. Returns false if it has read none.
+  template <class Seen>
+  [[gnu::always_inline]] bool read_known_keys(const Target& target, const ValueSlot* slots, Step& step,
+                                              Seen& seen) {
+    KnownKeys& known = *target.known_keys;
+    KnownKeys::Link* place = &known.first();
+    while (true) {
+      const KnownKeys::Key* const key = in_.next_known_key(place);
+      if (key == nullptr) {
+        if (known.is_full() || !add_key(target, *place)) return place != &known.first();
+      } else if (key->field == field_count_max) {
+        in_.skip();
+      } else {
+        begin_field(target, key->field, step, seen);
+        const char* const start = in_.position();
+        assign(slots[key->field], in_.next(), start);
+        step.name = nullptr;
+      }
+    }
+  }
+
+  [[gnu::noinline]] bool add_key(const Target& target, KnownKeys::Link& place) const {
+    const auto [name, text] = in_.peek_key(&place == &target.known_keys->first());
+    return !text.empty() && target.known_keys->add(place, text, find_field(target, name, 0)) != nullptr;
+  }
+
+  template <class Seen>
+  [[gnu::always_inline]] void begin_field(const Target& target, std::size_t field, Step& step,
+                                          Seen& seen) const {
+    step.name = &target.names[field];
+    if (seen.contains(field)) in_.fail("duplicate field");
+    seen.insert(field);
   }
 
   // The elements are the fields in the order of SHOAL_FIELDS. Further ones are skipped, like unknown fields.

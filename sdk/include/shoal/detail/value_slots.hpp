@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "shoal/detail/iso_time.hpp"
+#include "shoal/detail/known_keys.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/value_kinds.hpp"
 #include "shoal/errors.hpp"
@@ -98,6 +99,7 @@ struct Target {
   std::uint64_t name_filter = 0;  // the union of each name's `filter_bit`
   void (*field_slots)(void* value, ValueSlot* slots) = nullptr;
   bool (*is_removed)(std::string_view name) = nullptr;
+  KnownKeys* known_keys = nullptr;
 
   // Anything that is represented by a number. Integers are passed in two's complement.
   std::int64_t min = 0;
@@ -147,6 +149,8 @@ struct TargetFunctions {
     std::apply([&](const auto&... field) { ((*slots++ = ValueSlot::of(of(value).*field.pointer)), ...); },
                all);
   }
+
+  static constinit inline KnownKeys known_keys;
 
   // A static_assert that failed during the evaluation of the Target would cause further errors.
   static void reject(void*) { [[maybe_unused]] const UnsupportedFieldType<T> unsupported; }
@@ -251,7 +255,8 @@ constexpr Target make_struct_target() {
   Target target{.kind = Target::Kind::object,
                 .names = field_names<T>,
                 .field_slots = &TargetFunctions<T>::field_slots,
-                .is_removed = &is_removed<T>};
+                .is_removed = &is_removed<T>,
+                .known_keys = &TargetFunctions<T>::known_keys};
   const auto add = [&]<class... F>(const F&... field) {
     const bool may_be_missing[] = {(is_optional<typename F::member_type> || is_defaulted<T>(field))..., true};
     for (std::size_t index = 0; index < sizeof...(F); ++index) {

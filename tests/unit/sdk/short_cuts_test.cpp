@@ -1,0 +1,81 @@
+// Goal: known keys and the flat writer change no result. Method: compares them with the general codecs, at
+// the boundaries of each format, and on messages whose layouts vary and are mutated.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cmath>
+#include <random>
+#include <thread>
+#include <vector>
+
+#include "tests/fuzz/short_cut_laws.hpp"
+
+namespace shoal::fuzz {
+namespace {
+
+bool is_always_written_alike(const FlatSample& value) {
+  return is_written_alike<json>(value) && is_written_alike<msgpack>(value);
+}
+
+TEST(FlatWriter, WritesNumbersAsTheCodecsDo) {
+  for (unsigned bit = 0; bit < 64; ++bit) {
+    for (const std::uint64_t near : {std::uint64_t{1} << bit, 0 - (std::uint64_t{1} << bit)}) {
+      for (const std::uint64_t bits : {near - 1, near, near + 1}) {
+        const auto number = static_cast<std::int64_t>(bits);
+        for (const double real :
+             {static_cast<double>(number), static_cast<double>(bits) / 3, std::bit_cast<double>(bits)})
+          EXPECT_TRUE(
+              is_always_written_alike({number, bits, static_cast<std::int8_t>(bits), real, bit % 2 == 0, {}}))
+              << number;
+      }
+    }
+  }
+}
+
+TEST(FlatWriter, WritesTextAsTheCodecsDo) {
+  for (const std::size_t size : {0, 1, 7, 8, 30, 31, 32, 254, 255, 256, 5'000}) {
+    for (const char* last : {"", "\"", "\n", "é", "\xFF"})
+      EXPECT_TRUE(is_always_written_alike({0, {}, {}, {}, {}, std::string(size, 'x') + last})) << size;
+  }
+  Buffer out;
+  EXPECT_TRUE(detail::write_flat<SHOAL_CODEC_JSON>(FlatSample{1, 2, {}, 0.5, true, "x"}, out));
+  EXPECT_EQ(out.view(), R"({"count":1,"natural":2,"small":null,"real":0.5,"flag":true,"text":"x"})");
+  EXPECT_THROW(encode(json, FlatSample{0, {}, {}, NAN, {}, {}}), EncodeError);
+}
+
+std::string varied_message(std::mt19937& random) {
+  std::vector<std::string> members{R"("count":-12)",   R"("year":2013)",     R"("real": 1.5)",
+                                   R"("list":[1,{}])", R"("te\u0078t":"a")", R"("é" :null)",
+                                   R"("flag":true)",   R"("count":3)"};
+  members.resize(members.size() - random() % 3);
+  if (random() % 4 == 0) std::swap(members[random() % members.size()], members[random() % members.size()]);
+  std::string text;
+  for (const std::string& member : members) text.append(text.empty() ? "{" : ",").append(member);
+  text += '}';
+  if (random() % 2 == 0) text[random() % text.size()] = "\",:{} 0x"[random() % 8];
+  if (random() % 8 == 0) text.resize(random() % text.size());
+  return text;
+}
+
+TEST(KnownKeys, ChangeNoValueAndNoErrorWhileThreadsAddThem) {
+  const FlatDecoder general(false);
+  for (unsigned round = 0; round < 50; ++round) {
+    FlatDecoder learning(true);
+    const auto compare = [&](unsigned seed) {
+      std::mt19937 random(seed);
+      for (int count = 0; count < 200; ++count) {
+        const std::string text = varied_message(random);
+        FlatSample value;
+        FlatSample wanted;
+        ASSERT_EQ(learning.outcome(text, value), general.outcome(text, wanted)) << text;
+      }
+    };
+    std::thread other(compare, 2 * round);
+    compare(2 * round + 1);
+    other.join();
+    EXPECT_TRUE(learning.knows_keys());
+  }
+}
+
+}  // namespace
+}  // namespace shoal::fuzz
