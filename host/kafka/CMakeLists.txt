@@ -25,6 +25,7 @@ shoal_library(shoal_kafka
     producer.cpp
     producing.cpp
     read_ahead.cpp
+    record_cursor.cpp
     record_scan.cpp
     token_source.cpp
     topic_name.cpp

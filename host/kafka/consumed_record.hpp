@@ -1,6 +1,6 @@
 #pragma once
-// record_of presents a message of librdkafka as a record of the module ABI, without copying it. Only this
-// folder uses it. [lane]
+// These functions present a message of librdkafka as a record of the module ABI, without copying it. Only
+// this folder uses them. [lane]
 
 #include <librdkafka/rdkafka.h>
 
@@ -30,33 +30,27 @@ inline shoal_status read_header(const shoal_record* record, std::uint32_t index,
   return SHOAL_STATUS_OK;
 }
 
-// Returns -1 if the record has no timestamp.
-inline std::int64_t timestamp_of(const rd_kafka_message_t* message) {
+// Sets the fields that differ between the records of a partition. A missing timestamp becomes -1.
+inline void read_record(rd_kafka_message_t* message, shoal_record& record) {
   rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
   const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &type);
-  return type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? -1 : timestamp_ms;
+  record.offset = message->offset;
+  record.timestamp_ms = type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? -1 : timestamp_ms;
+  record.key = {static_cast<const std::uint8_t*>(message->key), message->key_len};
+  record.value = {static_cast<const std::uint8_t*>(message->payload), message->len};
+  record.state = message;
+  record.header = read_header;
 }
 
-// The record is valid as long as the message and `group` are. `topic_size` is the length of the topic's name.
-inline shoal_record record_of(rd_kafka_message_t* message, std::size_t topic_size, shoal_bytes group) {
-  return {
-      sizeof(shoal_record),
-      message->partition,
-      {reinterpret_cast<const std::uint8_t*>(rd_kafka_topic_name(message->rkt)), topic_size},
-      message->offset,
-      timestamp_of(message),
-      {static_cast<const std::uint8_t*>(message->key), message->key_len},
-      {static_cast<const std::uint8_t*>(message->payload), message->len},
-      message,
-      read_header,
-      group,
-      null_bytes,
-      null_bytes,
-      0,
-      SHOAL_TIMING_NONE,
-      0,
-      0,
-  };
+// Returns the fields that the records of the message's partition share. They are valid as long as any of its
+// messages and `group` are.
+inline shoal_record shared_fields_of(const rd_kafka_message_t* message, shoal_bytes group) {
+  shoal_record record{};
+  record.size = sizeof(shoal_record);
+  record.partition = message->partition;
+  record.topic = to_bytes(rd_kafka_topic_name(message->rkt));
+  record.group = group;
+  return record;
 }
 
 }  // namespace shoal::kafka

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/kafka/client_config.hpp"
+#include "host/kafka/read_ahead.hpp"
 #include "journal/kafka/fetch_queue.hpp"
 
 namespace shoal::kafka {
@@ -28,7 +29,8 @@ std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
       // From 2.3 on, librdkafka reports a missing partition only after this time.
       {"topic.metadata.propagation.max.ms", "5000"},
   };
-  for (const auto& [key, value] : journal::fetch_queue_settings(queue_bytes, journal::FetchedRecords::any))
+  const auto kind = has_whole_batches() ? journal::FetchedRecords::batches : journal::FetchedRecords::any;
+  for (const auto& [key, value] : journal::fetch_queue_settings(queue_bytes, kind))
     settings.push_back({key, value});
   return settings;
 }

@@ -9,7 +9,6 @@
 
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/client_config.hpp"
-#include "host/kafka/consumed_record.hpp"
 #include "host/kafka/consumer_settings.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
@@ -50,11 +49,8 @@ struct LaneConsumer::State {
     ReadAhead ahead;
     Offset start;               // `next` when fetching started
     std::optional<Offset> end;  // the partition's end, as last seen since fetching started
-    std::int32_t broker = -1;   // the one that has answered last
-    std::int32_t avoided = -1;  // the one that had answered last before `leader_until` was set
+    std::int32_t avoided = -1;  // the broker that had answered last before `leader_until` was set
     std::optional<Clock::time_point> leader_until;  // while it is set, `leaders` fetches the partition
-
-    void drain() { ahead.drain(queue.get()); }
   };
 
   State(const std::string& of_group, std::size_t prefetch_bytes)
@@ -70,7 +66,7 @@ struct LaneConsumer::State {
   Client leaders;
   std::optional<std::string> group;  // the group name that records carry
   std::vector<Slot> slots;
-  std::vector<rd_kafka_message_t*> taken;
+  LentMessages lent;
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
   PrefetchLimiter limiter;
@@ -80,7 +76,7 @@ struct LaneConsumer::State {
   int wake_fd = -1;
 
   ~State() {
-    release();
+    lent.release();
     std::vector<PartitionSlot> occupied;
     for (std::uint32_t i = 0; i < slots.size(); ++i) {
       if (slots[i].queue) occupied.emplace_back(i);
@@ -88,9 +84,14 @@ struct LaneConsumer::State {
     if (!occupied.empty()) static_cast<void>(unassign(occupied));
   }
 
-  void release() {
-    for (rd_kafka_message_t* message : taken) rd_kafka_message_destroy(message);
-    taken.clear();
+  void drain(Slot& slot) { slot.ahead.drain(slot.queue.get(), lent); }
+
+  ReadAhead::Input input_of(PartitionSlot index) {
+    Slot& slot = at(index);
+    return {slot.queue.get(), slot.next, lent, [this, index](const rd_kafka_message_t& error) {
+              partition_error(index, error);
+              return !at(index).halted;
+            }};
   }
 
   void wake() const {
@@ -129,6 +130,7 @@ struct LaneConsumer::State {
       log_line(of_client, level, facility, text);
     });
     SHOAL_TRY(handle, make_client(ClientKind::consumer, kafka, std::move(conf)));
+    take_whole_batches(handle.get());
     rd_kafka_poll_set_consumer(handle.get());
     QueueHandle queue(rd_kafka_queue_get_consumer(handle.get()));
     SHOAL_ASSERT(queue);
@@ -182,7 +184,7 @@ struct LaneConsumer::State {
     free_slot->end.reset();
     free_slot->use = ++uses;
     free_slot->halted = false;
-    free_slot->broker = -1;
+    free_slot->ahead = {};
     free_slot->leader_until.reset();
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
     limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
@@ -206,7 +208,7 @@ struct LaneConsumer::State {
     rd_kafka_topic_partition_list_t* assigned = nullptr;  // the reply arrives after that operation is queued
     static_cast<void>(rd_kafka_assignment(fetcher, &assigned));
     const PartitionListHandle told(assigned);
-    for (const PartitionSlot index : indices) at(index).drain();
+    for (const PartitionSlot index : indices) drain(at(index));
     return success();
   }
 
@@ -230,7 +232,8 @@ struct LaneConsumer::State {
         limiter.check(Clock::now(), [this](PartitionSlot index) -> PrefetchLimiter::Backlog {
           const Slot& slot = at(index);
           if (slot.next == any_offset) return {};
-          return {rd_kafka_queue_length(slot.queue.get()) + slot.ahead.size(), !slot.end};
+          return {slot.ahead.message_count(slot.queue.get()), !slot.end,
+                  slot.ahead.payload_bytes(slot.queue.get())};
         });
     if (const auto stopped = stop_fetching(decision.suspend); !stopped)
       handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
@@ -239,7 +242,7 @@ struct LaneConsumer::State {
 
   void resume(Slot& slot) {
     const PartitionStart start{slot.topic, slot.partition, slot.next};
-    slot.drain();
+    drain(slot);
     slot.end.reset();
     auto queues = start_fetching(fetcher_of(slot), {&start, 1});
     if (!queues) return handle_failed(RD_KAFKA_RESP_ERR__FATAL, queues.error().message);
@@ -253,12 +256,12 @@ struct LaneConsumer::State {
     if (const auto stopped = stop_fetching({index}); !stopped)
       return handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
     slot.leader_until = leader_until;
-    slot.avoided = slot.broker;
+    slot.avoided = slot.ahead.broker();
     resume(slot);
   }
 
   void vacate(PartitionSlot index) {
-    at(index).drain();
+    drain(at(index));
     at(index).queue.reset();
     limiter.remove(index);
     std::erase_if(events, [index](const ConsumerEvent& event) {
@@ -281,10 +284,7 @@ struct LaneConsumer::State {
   }
 
   void partition_error(PartitionSlot index, const rd_kafka_message_t& message) {
-    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-      slots[index.value].broker = rd_kafka_message_broker_id(&message);
-      return end_reached(index, Offset{message.offset});
-    }
+    if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return end_reached(index, Offset{message.offset});
     partition_error(index, message.err, rd_kafka_message_errstr(&message), Offset{message.offset});
   }
 
@@ -436,32 +436,13 @@ Result<void> LaneConsumer::unassign(std::span<const PartitionSlot> slots) {
 
 std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> records) {
   State::Slot& slot = state_->at(index);
-  auto& taken = state_->taken;
   std::size_t filled = 0;
-  while (filled == 0 && !slot.halted && !state_->limiter.is_suspended(index)) {
-    const std::size_t before = taken.size();
-    taken.resize(before + records.size());
+  if (!slot.halted && !is_suspended(index)) {
     state_->taking = index;
-    const std::size_t count = slot.ahead.consume(slot.queue.get(), std::span(taken).subspan(before));
+    filled = slot.ahead.take(state_->input_of(index), state_->group ? to_bytes(*state_->group) : null_bytes,
+                             records);
     state_->taking.reset();
-    std::size_t retained = before;
-    for (std::size_t i = before; i < before + count; ++i) {
-      rd_kafka_message_t* message = taken[i];
-      if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR || message->offset < slot.next.value) {
-        if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) state_->partition_error(index, *message);
-        rd_kafka_message_destroy(message);
-        continue;
-      }
-      slot.next = Offset{message->offset + 1};
-      __builtin_prefetch(message->key);  // written by another thread; the lane hashes it next
-      records[filled++] =
-          record_of(message, slot.topic.size(), state_->group ? to_bytes(*state_->group) : null_bytes);
-      taken[retained++] = message;
-    }
-    taken.resize(retained);
-    if (count == 0) break;
   }
-  if (filled > 0) slot.broker = rd_kafka_message_broker_id(taken.back());
   state_->limiter.taken(index, records.first(filled));
   state_->fetches.taken(index, records.first(filled));
   return filled;
@@ -472,9 +453,7 @@ Preview LaneConsumer::peek(PartitionSlot index) {
   std::span<const std::int64_t> timestamps_ms;
   if (!slot.halted && !is_suspended(index)) {
     state_->taking = index;
-    timestamps_ms = slot.ahead.peek(slot.queue.get(), slot.next, [this, index](const auto& error) {
-      state_->partition_error(index, error);
-    });
+    timestamps_ms = slot.ahead.peek(state_->input_of(index));
     state_->taking.reset();
   }
   if (timestamps_ms.empty()) state_->limiter.taken(index, {});
@@ -502,10 +481,10 @@ void LaneConsumer::fetch_from_leader(PartitionSlot index) {
 
 std::int32_t LaneConsumer::avoided_replica(PartitionSlot index) const {
   const State::Slot& slot = state_->at(index);
-  return slot.leader_until && slot.broker != slot.avoided ? slot.avoided : -1;
+  return slot.leader_until && slot.ahead.broker() != slot.avoided ? slot.avoided : -1;
 }
 
-void LaneConsumer::release() { state_->release(); }
+void LaneConsumer::release() { state_->lent.release(); }
 
 bool LaneConsumer::limit_prefetch() {
   state_->limit_prefetch();

@@ -44,10 +44,10 @@ std::size_t PrefetchLimiter::measure(const ReadBacklog& backlog_of) {
   std::size_t total_bytes = 0;
   for (const PartitionSlot slot : order_) {
     Queue& queue = queues_[slot.value];
-    const std::size_t each =
-        journal::kafka_record_overhead_bytes + (queue.record_bytes > 0 ? queue.record_bytes : record_bytes_);
+    const std::size_t each = queue.record_bytes > 0 ? queue.record_bytes : record_bytes_;
     const Backlog backlog = queue.is_suspended ? Backlog{} : backlog_of(slot);
-    queue.bytes = backlog.queued * each;
+    queue.bytes = backlog.queued * journal::kafka_record_overhead_bytes +
+                  backlog.payload_bytes.value_or(backlog.queued * each);
     queue.is_behind = backlog.is_behind;
     if (queue.bytes == 0) queue.read_at = taken_bytes_;
     total_bytes += queue.bytes;

@@ -24,8 +24,10 @@ class PrefetchLimiter {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
   struct Backlog {
-    std::size_t queued = 0;  // records
+    std::size_t queued = 0;  // messages
     bool is_behind = false;  // fetching has not reached the partition's end since it started
+    // Of the messages. If it is unknown, each is taken for a record of the recent size.
+    std::optional<std::size_t> payload_bytes{};
   };
   // Is called only for partitions that are not suspended.
   using ReadBacklog = std::function<Backlog(PartitionSlot)>;

@@ -15,12 +15,14 @@ namespace {
 constexpr std::size_t scan_queue_bytes = 16 * 1024 * 1024;
 constexpr std::size_t scans_at_once = 64;
 
-ScannedRecord scanned_record(rd_kafka_message_t& message, const std::string& topic) {
+ScannedRecord scanned_record(rd_kafka_message_t& message) {
+  shoal_record record = shared_fields_of(&message, null_bytes);
+  read_record(&message, record);
   return {Offset{message.offset},
           rd_kafka_message_timestamp(&message, nullptr),
           {static_cast<const char*>(message.key), message.key_len},
           {static_cast<const char*>(message.payload), message.len},
-          kafka::record_of(&message, topic.size(), null_bytes)};
+          record};
 }
 
 }  // namespace
@@ -53,7 +55,7 @@ Result<void> scan_records(const config::Kafka& kafka, const std::string& client_
       if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) continue;
       if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
         return broker_error(message.err, fmt::format("topic {} partition {}", topic, message.partition));
-      if (visit(index, scanned_record(message, topic)) == ScanStep::stop) scans.stop(message);
+      if (visit(index, scanned_record(message)) == ScanStep::stop) scans.stop(message);
     }
   }
   return success();

@@ -10,8 +10,10 @@ constexpr std::size_t kibibyte = 1024;
 }  // namespace
 
 std::size_t partition_fetch_bytes(std::size_t queue_bytes, FetchedRecords kind) {
-  const std::size_t response_expansion = kind == FetchedRecords::journal ? 8 : 32;
-  return std::clamp(queue_bytes / 2 / response_expansion, 16 * kibibyte, 1024 * kibibyte);
+  const std::size_t response_expansion = kind == FetchedRecords::journal   ? 8
+                                         : kind == FetchedRecords::batches ? 16
+                                                                           : 32;
+  return std::clamp(queue_bytes / 2 / response_expansion, 16 * kibibyte, 2048 * kibibyte);
 }
 
 // A quarter of the memory is for the queued values, a quarter for librdkafka's overhead, and half for the

@@ -12,8 +12,9 @@ namespace shoal::journal {
 // The memory that librdkafka needs for a queued record, in addition to the record's key and value.
 inline constexpr std::size_t kafka_record_overhead_bytes = 480;
 
-// Whether a topic may have small, compressed records, which take far more memory than space in a response.
-enum class FetchedRecords { any, journal };
+// How much more memory the records may take than space in a response. Any topic may have small, compressed
+// records, but they have no overhead of their own if librdkafka delivers whole batches.
+enum class FetchedRecords { any, batches, journal };
 
 // Returns how many bytes a response may have for one partition whose queue has `queue_bytes` of memory.
 std::size_t partition_fetch_bytes(std::size_t queue_bytes, FetchedRecords kind);

@@ -16,7 +16,7 @@ import overload
 import requirements
 import shoal_host
 import topics
-from host_case import LONG, HostCase
+from host_case import LONG, HostCase, records
 from overload import LANES, RECORD_BYTES, SLOW_LANES, Overload, memory_bytes
 
 SECONDS = 60 if LONG else 6
@@ -30,7 +30,7 @@ LANE_BYTES = LANES * 2 * MIB + 3 * 16 * MIB
 # kafka.client's: what is fetched ahead of a partition, and the answer to one fetch. librdkafka bounds keys
 # and values; what it needs for a record beside them was measured.
 QUEUED_KIB = 16_384
-FETCH_BYTES = MIB
+FETCH_BYTES = 2 * MIB
 LIBRDKAFKA_RECORD_BYTES = 480
 QUEUE_BYTES = SLOW_LANES * (QUEUED_KIB * 1024 + FETCH_BYTES)
 KAFKA_BYTES = QUEUE_BYTES + QUEUE_BYTES // RECORD_BYTES * LIBRDKAFKA_RECORD_BYTES
@@ -73,6 +73,19 @@ class OverloadTest(HostCase):
         self.assertEqual(total, host.wait_finished(total, 600)["done_total"])
         self.assertLessEqual(memory_bytes(host.process.pid, "VmHWM") // MIB, limit // MIB)
 
+    def test_an_idle_host_returns_the_memory_of_a_backlog(self):
+        partitions, total = 8, 600_000
+        topics.create(self.bootstrap, {"returned": partitions})
+        host = self.make_host("returned", lanes=1).start_ready()
+        idle = memory_bytes(host.process.pid, "VmRSS")
+        host.pause()
+        self.produce("returned", records(1_000, b"v" * 300) * (total // 1_000))
+        host.resume()
+        host.wait_finished(total, 600)
+        most = memory_bytes(host.process.pid, "VmHWM")
+        bound = idle + max((most - idle) // 2, 32 * MIB)
+        host.wait(lambda: memory_bytes(host.process.pid, "VmRSS") <= bound, "the memory is returned", 60)
+
     def test_a_limit_that_is_too_small_for_the_configured_partitions_is_refused(self):
         host = self.make_host("wide", node={"memory_limit": "128MiB"}, partitions=list(range(200)))
         for verb in ("check-config", "run"):
@@ -99,8 +112,7 @@ class OverloadTest(HostCase):
         self.assertLess(max(refused, default=0), overload.ASK_TIMEOUT_MS)
 
     def check_nothing_lost(self, load, report):
-        records = load.feed.sent
-        self.assertEqual(records, report["record_turns"])
+        self.assertEqual(load.feed.sent, report["record_turns"])
         status = load.host.status()
         letters = {reason: count for reason, count in status["message_dead_letters"].items() if count}
         nobody_waits = letters.pop("nobody_waits", 0)
@@ -112,7 +124,7 @@ class OverloadTest(HostCase):
         self.assertEqual(sent, turns + sum(letters.values()), (report, letters))
         self.assertEqual((200, {}), load.host.ask("slow", "asked", "ask"))
         self.assertEqual(0, load.host.stop())
-        self.assertEqual(records, sum(topics.committed(self.bootstrap, "work", "work").values()))
+        self.assertEqual(load.feed.sent, sum(topics.committed(self.bootstrap, "work", "work").values()))
 
 
 if __name__ == "__main__":

@@ -47,6 +47,13 @@ class ThirdParty(unittest.TestCase):
         (source,) = self.folder.glob("build/librdkafka/*/source/src/rdkafka_metadata.c")
         self.assertRegex(source.read_text("utf-8"), r"broker_cnt > 0\)\s+rd_kafka_metadata_decommission")
 
+    def test_the_patches_do_not_become_a_fork(self):
+        patches = (ROOT / "deploy/third_party/librdkafka").glob("*.patch")
+        texts = [patch.read_text("utf-8") for patch in patches]
+        self.assertLess(sum(text.count("\n") for text in texts), 150)
+        for text in texts:
+            self.assertRegex(text, r"Test: kafka\.\w+")
+
     def test_a_wrong_checksum(self):
         self.supply_archive().write_bytes(b"something else")
         self.assertRegex(self.configure(1), r"The SHA-256 of .* is \w{64}, not \w{64}.* copy the result to")
@@ -54,10 +61,10 @@ class ThirdParty(unittest.TestCase):
     def test_a_patch_that_no_longer_applies(self):
         self.supply_archive()
         self.configure(0)
-        patch = self.folder / "third_party/librdkafka.patch"
+        patch = self.folder / "third_party/librdkafka/empty_metadata.patch"
         patch.write_text(patch.read_text("utf-8").replace("(rk, md, rkb)", "(rk, md)"), encoding="utf-8")
         for _ in range(2):
-            self.assertRegex(self.configure(1), r"librdkafka\.patch does not apply .* Update the patch")
+            self.assertRegex(self.configure(1), r"empty_metadata\.patch does not apply .* Update the patch")
 
     def test_the_systems_library_is_refused_if_old_and_otherwise_warned_of(self):
         for version, status, said in (("2.8.0", 1, r"2\.10 or later.*SCRAM"), ("2.10.0", 0, "lack the fix")):

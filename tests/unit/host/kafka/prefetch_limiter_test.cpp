@@ -20,7 +20,7 @@ class PrefetchLimiterTest : public testing::Test {
   PrefetchLimiter::Decision check_after(int ms) {
     now_ += std::chrono::milliseconds(ms);
     return limiter_.check(now_, [this](PartitionSlot slot) {
-      return PrefetchLimiter::Backlog{lengths_.at(slot.value), are_behind_};
+      return PrefetchLimiter::Backlog{lengths_.at(slot.value), are_behind_, payloads_.at(slot.value)};
     });
   }
   void take(PartitionSlot slot, std::size_t bytes) {
@@ -31,6 +31,7 @@ class PrefetchLimiterTest : public testing::Test {
 
   PrefetchLimiter limiter_{480'000};  // 1,000 empty records
   std::array<std::size_t, 3> lengths_{};
+  std::array<std::optional<std::size_t>, 3> payloads_{};
   bool are_behind_ = false;
   PrefetchLimiter::TimePoint now_{};
 };
@@ -39,6 +40,14 @@ TEST_F(PrefetchLimiterTest, CountsOverheadAndValues) {
   lengths_ = {10, 490, 490};
   EXPECT_EQ(check_after(10).suspend, Slots{});
   take(slot_c, 100);
+  EXPECT_EQ(check_after(10).suspend, Slots{slot_b});
+}
+
+TEST_F(PrefetchLimiterTest, CountsTheBytesOfBatchesThatWereNeverRead) {
+  lengths_ = {1, 1, 1};
+  payloads_ = {100, 230'000, 230'000};
+  EXPECT_EQ(check_after(10).suspend, Slots{});
+  payloads_[2] = 260'000;
   EXPECT_EQ(check_after(10).suspend, Slots{slot_b});
 }
 
