@@ -25,8 +25,8 @@ class ShardJournal;
 class CommitPacer {
  public:
   // A shard with this much work commits at once, and so do all shards if the lane has `lane_bytes_max`.
-  static constexpr std::size_t shard_bytes_max = 128 * 1024;
-  static constexpr std::size_t lane_bytes_max = 1024 * 1024;
+  static constexpr std::size_t shard_bytes_max = 512 * 1024;
+  static constexpr std::size_t lane_bytes_max = 4 * 1024 * 1024;
   // A paced commit becomes urgent when it has waited this long for the log.
   static constexpr std::int64_t queued_ns_max = 1'000'000'000;
 
