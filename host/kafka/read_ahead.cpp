@@ -1,14 +1,11 @@
 #include "host/kafka/read_ahead.hpp"
 
+#include <dlfcn.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "host/kafka/consumed_record.hpp"
-
-// whole_batches.patch adds these functions. They are null if the process has loaded another librdkafka.
-extern "C" [[gnu::weak]] std::size_t rd_kafka_queue_bytes(rd_kafka_queue_t* queue);
-extern "C" [[gnu::weak]] void rd_kafka_take_batches(rd_kafka_t* consumer,
-                                                    int (*accepts)(const void*, std::size_t, std::int32_t));
 
 namespace shoal::kafka {
 
@@ -18,15 +15,32 @@ constexpr std::size_t read_ahead_max = 512;
 // librdkafka refills what is taken from its queue, so the held messages add to a partition's memory.
 constexpr std::size_t read_ahead_bytes = 64 * 1024;
 
+// whole_batches.patch adds these functions. They are null if the process has loaded another librdkafka. Weak
+// references would not do, because mold makes them strong if the library defines them at link time.
+struct PatchedFunctions {
+  using Accepts = int(const void* records, std::size_t size, std::int32_t last_offset_delta);
+
+  template <class Function>
+  static Function* find(const char* name) {
+    return reinterpret_cast<Function*>(::dlsym(RTLD_DEFAULT, name));
+  }
+
+  void (*take_batches)(rd_kafka_t*, Accepts*) = find<void(rd_kafka_t*, Accepts*)>("rd_kafka_take_batches");
+  std::size_t (*queue_bytes)(rd_kafka_queue_t*) =
+      find<std::size_t(rd_kafka_queue_t*)>("rd_kafka_queue_bytes");
+};
+
+const PatchedFunctions patched;
+
 bool is_error(const rd_kafka_message_t* message) { return message->err != RD_KAFKA_RESP_ERR_NO_ERROR; }
 
 }  // namespace
 
-bool has_whole_batches() { return rd_kafka_take_batches != nullptr; }
+bool has_whole_batches() { return patched.take_batches != nullptr; }
 
 void take_whole_batches(rd_kafka_t* consumer) {
   if (!has_whole_batches()) return;
-  rd_kafka_take_batches(consumer, [](const void* records, std::size_t size, std::int32_t last_offset_delta) {
+  patched.take_batches(consumer, [](const void* records, std::size_t size, std::int32_t last_offset_delta) {
     return RecordCursor::is_readable(records, size, last_offset_delta) ? 1 : 0;
   });
 }
@@ -119,7 +133,7 @@ std::size_t ReadAhead::message_count(rd_kafka_queue_t* queue) const {
 
 std::optional<std::size_t> ReadAhead::payload_bytes(rd_kafka_queue_t* queue) const {
   if (!has_whole_batches()) return std::nullopt;
-  return rd_kafka_queue_bytes(queue) + bytes_ + (open_ ? open_->len : 0);
+  return patched.queue_bytes(queue) + bytes_ + (open_ ? open_->len : 0);
 }
 
 }  // namespace shoal::kafka
