@@ -26,7 +26,7 @@ class PrefetchLimiter {
   struct Backlog {
     std::size_t queued = 0;  // messages
     bool is_behind = false;  // fetching has not reached the partition's end since it started
-    // Of the messages. If it is unknown, each is taken for a record of the recent size.
+    // The messages' total size. If it is unknown, it is estimated from the mean size of recent records.
     std::optional<std::size_t> payload_bytes{};
   };
   // Is called only for partitions that are not suspended.

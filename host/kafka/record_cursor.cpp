@@ -6,98 +6,79 @@
 #include <utility>
 
 #include "host/kafka/consumed_record.hpp"
+#include "journal/fields.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::kafka {
 
 namespace {
 
+using journal::FieldReader;
+
 constexpr std::int64_t header_count_max = 100'000;  // as in librdkafka
-constexpr std::ptrdiff_t varint_bytes_max = 10;
+constexpr std::size_t length_bytes_max = 5;         // of a record's length; every record is longer
 
-// Reads the fields of records. After an error, it is at the end, and `is_sound` is false.
-struct RecordFields {
-  [[gnu::always_inline]] std::int64_t varint() {
-    std::uint64_t value = 0;
-    for (unsigned shift = 0; at != end && shift < 64; shift += 7) {
-      value |= std::uint64_t{*at & 0x7FU} << shift;
-      if (*at++ < 0x80) return static_cast<std::int64_t>(value >> 1U ^ (0 - (value & 1U)));
-    }
-    require(false);
-    return 0;
-  }
-  [[gnu::always_inline]] shoal_bytes bytes() {
-    const std::int64_t size = varint();
-    if (size == -1 || !require(size >= 0 && size <= end - at)) return null_bytes;
-    return {std::exchange(at, at + size), static_cast<std::uint64_t>(size)};
-  }
-  // Consumes a record, and returns its fields from the timestamp on. No record attribute is defined.
-  [[gnu::always_inline]] RecordFields record() {
-    const shoal_bytes body = bytes();
-    if (!require(body.size > 0 && body.data[0] == 0)) return {at, at, false};
-    return {body.data + 1, body.data + body.size};
-  }
-  [[gnu::always_inline]] bool require(bool condition) {
-    if (!condition) [[unlikely]]
-      *this = {end, end, false};
-    return condition;
-  }
+[[gnu::always_inline]] inline shoal_bytes take_nullable(FieldReader& fields) {
+  const std::int64_t size = fields.signed_number();
+  return size == -1 ? null_bytes : to_bytes(fields.bytes(static_cast<std::uint64_t>(size)));
+}
 
-  const std::uint8_t* at;
-  const std::uint8_t* end;
-  bool is_sound = true;
-};
+// Consumes a record, and returns its fields from the timestamp on. No record attribute is defined.
+[[gnu::always_inline]] inline FieldReader take_record(FieldReader& records) {
+  FieldReader fields(records.bytes(static_cast<std::uint64_t>(records.signed_number())));
+  if (fields.number() != 0) fields.fail();
+  return fields;
+}
 
 // Each record's position depends on the previous one, so the processor would wait for each cache line in
 // turn.
-[[gnu::always_inline]] inline void prefetch_ahead(const RecordFields& record, const std::uint8_t* end) {
-  constexpr std::ptrdiff_t distance_bytes = 2048;
-  constexpr std::ptrdiff_t bytes_max = 512;
-  if (end - record.at < distance_bytes + bytes_max) return;
-  for (std::ptrdiff_t at = 0; at < std::min(record.end - record.at, bytes_max); at += 64)
-    __builtin_prefetch(record.at + distance_bytes + at);
+[[gnu::always_inline]] inline void prefetch_ahead(std::size_t record_bytes, std::string_view rest) {
+  constexpr std::size_t distance_bytes = 2048;
+  constexpr std::size_t bytes_max = 512;
+  if (rest.size() < distance_bytes + bytes_max) return;
+  for (std::size_t at = 0; at < std::min(record_bytes, bytes_max); at += 64)
+    __builtin_prefetch(&rest[distance_bytes + at]);
 }
 
 // A record's `state` points to its length.
 shoal_status read_batched_header(const shoal_record* record, std::uint32_t index, shoal_header* header) {
-  const auto* start = static_cast<const std::uint8_t*>(record->state);
-  RecordFields length{start, start + varint_bytes_max};
-  const std::int64_t size = length.varint();
-  RecordFields fields{length.at + 1, length.at + size};
-  fields.varint();
-  fields.varint();
-  fields.bytes();
-  fields.bytes();
-  if (fields.varint() <= index) return SHOAL_STATUS_NOT_FOUND;
-  for (std::uint32_t read = 0; read <= index; ++read) *header = {fields.bytes(), fields.bytes()};
+  FieldReader length({static_cast<const char*>(record->state), length_bytes_max});
+  const auto size = static_cast<std::size_t>(length.signed_number());
+  FieldReader fields({length.rest().data() + 1, size - 1});
+  fields.number();
+  fields.number();
+  take_nullable(fields);
+  take_nullable(fields);
+  if (fields.signed_number() <= index) return SHOAL_STATUS_NOT_FOUND;
+  for (std::uint32_t read = 0; read <= index; ++read)
+    *header = {take_nullable(fields), take_nullable(fields)};
   return SHOAL_STATUS_OK;
 }
 
 }  // namespace
 
 bool RecordCursor::is_readable(const void* records, std::size_t size, std::int32_t last_offset_delta) {
-  const auto* const start = static_cast<const std::uint8_t*>(records);
   std::int64_t offset_delta = -1;
-  for (RecordFields rest{start, start + size}; rest.at != rest.end;) {
-    RecordFields fields = rest.record();
-    fields.varint();
-    const std::int64_t previous = std::exchange(offset_delta, fields.varint());
-    fields.require(offset_delta > previous && offset_delta <= last_offset_delta);
-    fields.bytes();
-    fields.bytes();
-    std::int64_t headers = fields.varint();
-    fields.require(headers >= 0 && headers <= header_count_max);
-    for (; headers > 0 && fields.is_sound; --headers) {
-      fields.require(fields.bytes().data != nullptr);
-      fields.bytes();
+  for (FieldReader rest({static_cast<const char*>(records), size}); !rest.at_end();) {
+    FieldReader fields = take_record(rest);
+    fields.number();
+    const std::int64_t previous = std::exchange(offset_delta, fields.signed_number());
+    if (offset_delta <= previous || offset_delta > last_offset_delta) return false;
+    take_nullable(fields);
+    take_nullable(fields);
+    std::int64_t headers = fields.signed_number();
+    if (headers < 0 || headers > header_count_max) return false;
+    for (; headers > 0 && fields.ok(); --headers) {
+      fields.bytes(static_cast<std::uint64_t>(fields.signed_number()));
+      take_nullable(fields);
     }
-    if (!fields.is_sound || fields.at != fields.end) return false;
+    if (!fields.ok() || !fields.at_end()) return false;
   }
   return true;
 }
 
 RecordCursor::RecordCursor(const Batch& batch)
-    : at_(static_cast<const std::uint8_t*>(batch.records)), end_(at_ + batch.size), batch_(batch) {}
+    : rest_(static_cast<const char*>(batch.records), batch.size), batch_(batch) {}
 
 RecordCursor::RecordCursor(rd_kafka_message_t* message) {
   if (message->key != nullptr || message->key_len == 0) {
@@ -113,17 +94,18 @@ RecordCursor::RecordCursor(rd_kafka_message_t* message) {
 
 void RecordCursor::read(shoal_record& record) {
   if (single_ != nullptr) return read_record(std::exchange(single_, nullptr), record);
-  RecordFields rest{at_, end_};
-  RecordFields fields = rest.record();
-  prefetch_ahead(fields, end_);
-  record.state = const_cast<std::uint8_t*>(std::exchange(at_, rest.at));
+  record.state = const_cast<char*>(rest_.data());
+  FieldReader rest(rest_);
+  FieldReader fields = take_record(rest);
+  rest_ = rest.rest();
+  prefetch_ahead(fields.rest().size(), rest_);
   record.header = read_batched_header;
-  const auto delta_ms = static_cast<std::uint64_t>(fields.varint());
+  const auto delta_ms = static_cast<std::uint64_t>(fields.signed_number());
   record.timestamp_ms = static_cast<std::int64_t>(static_cast<std::uint64_t>(batch_.timestamp_ms) +
                                                   (batch_.has_create_times ? delta_ms : 0));
-  record.offset = batch_.base_offset + fields.varint();
-  record.key = fields.bytes();
-  record.value = fields.bytes();
+  record.offset = batch_.base_offset + fields.signed_number();
+  record.key = take_nullable(fields);
+  record.value = take_nullable(fields);
 }
 
 }  // namespace shoal::kafka

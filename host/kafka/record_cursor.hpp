@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 #include "shoal/abi/entity.h"
 
@@ -35,15 +36,14 @@ class RecordCursor {
   // Requires: the message is not an error.
   explicit RecordCursor(rd_kafka_message_s* message);
 
-  bool is_at_end() const { return single_ == nullptr && at_ == end_; }
+  bool is_at_end() const { return single_ == nullptr && rest_.empty(); }
   // Sets the offset, the timestamp, the key, the value and the headers, which are valid as long as the
   // message is. Requires: !is_at_end().
   void read(shoal_record& record);
 
  private:
   rd_kafka_message_s* single_ = nullptr;
-  const std::uint8_t* at_ = nullptr;
-  const std::uint8_t* end_ = nullptr;
+  std::string_view rest_;  // of a batch
   Batch batch_{};
 };
 

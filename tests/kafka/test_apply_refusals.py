@@ -15,20 +15,12 @@ import requirements
 import shoal_host
 import topics
 from host_case import HostCase, records
+from record_batch import crc32c
 from shoal_host import DURABLE_MODULE, ECHO_MODULE, Host
 
 # The forged module differs in the text with which it fails a turn.
 GENUINE, FORGED = b"not from a record", b"forged code here!"
 JOURNAL_TOPIC = {"retention.ms": "-1", "retention.bytes": "-1", "max.message.bytes": str(4 << 20)}
-
-
-def crc32c(content):
-    crc = 0xFFFFFFFF
-    for byte in content:
-        crc ^= byte
-        for _ in range(8):
-            crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
-    return crc ^ 0xFFFFFFFF
 
 
 def forge(message, replacements):

@@ -40,7 +40,7 @@ class KnownKeys {
   Link& first() { return first_; }
   bool is_full() const { return __atomic_load_n(&count_, __ATOMIC_RELAXED) >= keys_max; }
 
-  // Returns null if there is no room for the key.
+  // Returns null if the key is too long or the trie is full.
   Key* add(Link& place, std::string_view text, std::size_t field) {
     if (text.size() > sizeof(Key::bytes)) return nullptr;
     const std::size_t index = __atomic_fetch_add(&count_, 1, __ATOMIC_RELAXED);
