@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 namespace shoal::engine {
 
@@ -42,7 +43,7 @@ bool DurableBatches::release_committed() {
     journal->held().is_listed = obstacle != Obstacle::commit;  // a commit lists the shard again
     return obstacle == Obstacle::commit;
   });
-  if (!leaving_.empty()) messages_.send(leaving_);
+  if (std::exchange(routed_bytes_, 0) != 0) messages_.deliver();
   ctx_.pacer.submit_due();
   return !is_producer_full;
 }
@@ -94,10 +95,14 @@ bool DurableBatches::send(Part& part) {
   for (std::size_t& at = part.begin.records.records; at < part.end.records.records; ++at) {
     if (!outputs_.send(outputs.records.record_at(at))) return false;
   }
-  if (leaving_.bytes() >= release_bytes) messages_.send(leaving_);
-  outputs.outgoing.for_each_between(
-      part.begin.outgoing, part.end.outgoing,
-      [this](const Envelope& envelope, const AskStart* start) { leaving_.add_copy(envelope, start); });
+  const std::size_t bytes = part.end.outgoing.envelope_bytes - part.begin.outgoing.envelope_bytes;
+  if (bytes == 0) return true;
+  if (routed_bytes_ >= release_bytes) {
+    messages_.deliver();
+    routed_bytes_ = 0;
+  }
+  messages_.route(outputs.outgoing, part.begin.outgoing, part.end.outgoing);
+  routed_bytes_ += bytes;
   return true;
 }
 

@@ -52,9 +52,9 @@ class DurableBatches {
   OutputSender& outputs_;
   MessageSender& messages_;
   const StoreBacklog& backlog_;
-  OutgoingMessages leaving_;  // gathers the messages of several shards, so that they share their batches
-  Outbox resent_;             // output records from a recovered log that the producer has not accepted yet
-  ClockReading now_;          // when the current release began
+  std::size_t routed_bytes_ = 0;  // the messages of several shards are delivered together, in shared batches
+  Outbox resent_;     // output records from a recovered log that the producer has not accepted yet
+  ClockReading now_;  // when the current release began
 };
 
 }  // namespace shoal::engine

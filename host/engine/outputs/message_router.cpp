@@ -114,19 +114,23 @@ std::size_t MessageRouter::waiting_bytes() const {
   (has_capacity ? message_batch.envelopes : refused_.back()).add(envelope);
 }
 
-void MessageRouter::deliver(OutgoingMessages& outgoing, const OpenAsk& open_ask) {
+void MessageRouter::route(OutgoingMessages& outgoing, const OutgoingMessages::Mark& begin,
+                          const OutgoingMessages::Mark& end, const OpenAsk& open_ask) {
   std::size_t waiting = blocked() ? waiting_bytes() : 0;
   RemoteRouter* const remote = options_.remote;
   if (remote != nullptr)
     remote->take_local().for_each([&](const Envelope& envelope) { post(envelope, waiting); });
-  outgoing.take_all([&](Envelope& envelope, const AskStart* start) {
+  outgoing.for_each_between(begin, end, [&](Envelope& envelope, const AskStart* start) {
     if (start != nullptr) open_ask(*start, envelope);
     if (remote == nullptr || !remote->takes(envelope)) post(envelope, waiting);
   });
+}
+
+void MessageRouter::deliver() {
   for (std::uint32_t lane = 0; lane < destinations_.size(); ++lane) {
     if (lane != options_.lane) hand_over(lane);
   }
-  if (remote != nullptr) remote->flush();
+  if (options_.remote != nullptr) options_.remote->flush();
 }
 
 void MessageRouter::hand_over(std::uint32_t lane) {

@@ -53,9 +53,11 @@ class MessageRouter {
 
   const std::vector<Inbox*>& inboxes() const { return options_.inboxes; }
 
-  // Takes all messages from `outgoing`, and delivers as many of these and of the waiting messages as
-  // possible.
-  void deliver(OutgoingMessages& outgoing, const OpenAsk& open_ask);
+  // Copies the messages between the marks into the batches for their destinations.
+  void route(OutgoingMessages& outgoing, const OutgoingMessages::Mark& begin,
+             const OutgoingMessages::Mark& end, const OpenAsk& open_ask);
+  // Delivers as many of the routed messages as possible.
+  void deliver();
 
   // Returns the messages whose destination was full for too long. The buffers may be large, so they are never
   // copied.

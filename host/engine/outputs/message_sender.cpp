@@ -67,6 +67,13 @@ void MessageSender::connect(std::vector<Inbox*> inboxes) {
 }
 
 void MessageSender::send(OutgoingMessages& outgoing) {
+  route(outgoing, {}, outgoing.mark());
+  outgoing.roll_back({});
+  deliver();
+}
+
+void MessageSender::route(OutgoingMessages& outgoing, const OutgoingMessages::Mark& begin,
+                          const OutgoingMessages::Mark& end) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
     ask.set_reply_to(
         open_ask(start, ask.deadline_ns(), ask.event_time_ms(), ask.behind(), ask.traceparent()));
@@ -76,7 +83,11 @@ void MessageSender::send(OutgoingMessages& outgoing) {
     opened.message = ask.message();
     if (start.retry.is_set()) opened.retry->plan = start.retry;
   };
-  router_->deliver(outgoing, open_it);
+  router_->route(outgoing, begin, end, open_it);
+}
+
+void MessageSender::deliver() {
+  router_->deliver();
   for (EnvelopeBuffer& refused : router_->take_refused()) {
     refused.for_each([this](const Envelope& message) {
       if (message.is_message())

@@ -48,6 +48,10 @@ class MessageSender {
   // Delivers the messages to their destination lanes, and refuses the messages whose destination has been
   // full for too long.
   void send(OutgoingMessages& outgoing);
+  // The two steps of `send`, for messages that stay in their buffer. `deliver` must follow in the same pass.
+  void route(OutgoingMessages& outgoing, const OutgoingMessages::Mark& begin,
+             const OutgoingMessages::Mark& end);
+  void deliver();
   // Sends the lane's outgoing messages and any resulting refusals, and retries destinations that were full.
   void send_own() {
     if (ctx_.outgoing().empty() && !router_->blocked() && (remote_ == nullptr || !remote_->has_work()))

@@ -64,7 +64,9 @@ class MessageRouterTest : public testing::Test {
 
   std::size_t deliver(std::int64_t now_ns) {
     now_ns_ = now_ns;
-    router_->deliver(outgoing_, [](const AskStart&, Envelope&) {});
+    router_->route(outgoing_, {}, outgoing_.mark(), [](const AskStart&, Envelope&) {});
+    outgoing_.roll_back({});
+    router_->deliver();
     std::size_t refused = 0;
     for (const EnvelopeBuffer& buffer : router_->take_refused()) refused += buffer.bytes();
     return refused;
