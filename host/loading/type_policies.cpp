@@ -105,9 +105,10 @@ void read_pipeline(const config::Config& config, const std::string& type, engine
 // wait of a state look like lag.
 engine::CommitIntervals commit_intervals_of(const config::Config& config, const std::string& type) {
   const std::int64_t latency_ms = settings_of(config, type).latency_ms.value_or(config.node.latency_ms);
-  std::int64_t state_ms = latency_ms == 0 || is_timed(config, type) ? 0 : 1'000;
-  for (const std::int64_t warning_ms : {config.node.lag_warning_ms, config.node.progress_warning_ms}) {
-    if (warning_ms > 0) state_ms = std::min(state_ms, warning_ms / 4);
+  std::int64_t state_ms = latency_ms == 0 || is_timed(config, type) ? 0 : 2'000;
+  for (const std::int64_t limit_ms :
+       {config.node.lag_warning_ms * 2 / 5, config.node.progress_warning_ms / 4}) {
+    if (limit_ms > 0) state_ms = std::min(state_ms, limit_ms);
   }
   constexpr std::int64_t acknowledgement_ms_max = 200;  // well below the timeout of a retransmission
   const std::int64_t acknowledgement_ms = std::min({4 * latency_ms, acknowledgement_ms_max, state_ms});
