@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -135,6 +136,13 @@ struct ModuleMetric {
   std::int64_t value = 0;
 };
 
+// The metrics that a module keeps itself, in the JSON of sdk/ABI.md.
+struct PublishedMetrics {
+  std::string module;
+  std::uint64_t generation = 0;
+  std::shared_ptr<const std::string> json;
+};
+
 struct IssueCount {
   std::string code;
   std::string severity;
@@ -182,6 +190,7 @@ struct Status {
   ConfigStatus config;
   std::vector<DeploymentStatus> deployments;
   std::vector<ModuleMetric> module_metrics;
+  std::vector<PublishedMetrics> published_metrics;
 };
 
 void describe(Fields& fields, Status& status);

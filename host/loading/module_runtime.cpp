@@ -479,4 +479,14 @@ std::vector<management::ModuleMetric> ModuleRuntime::metrics() const {
   return all;
 }
 
+std::vector<management::PublishedMetrics> ModuleRuntime::published_metrics() const {
+  std::vector<management::PublishedMetrics> all;
+  const std::lock_guard lock(mutex_);
+  for (const auto& generation : measured_) {
+    if (auto json = generation->published_metrics())
+      all.push_back({generation->id(), generation->number().value, std::move(json)});
+  }
+  return all;
+}
+
 }  // namespace shoal::control

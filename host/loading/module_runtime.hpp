@@ -84,6 +84,7 @@ class ModuleRuntime : public deployment::Runtime {
   // Lists the generations that the current plans refer to. [any-thread]
   std::vector<management::ModuleInfo> list() const;
   std::vector<management::ModuleMetric> metrics() const;
+  std::vector<management::PublishedMetrics> published_metrics() const;
 
   bool is_wanted(const std::string& module) const override { return options_.is_wanted(module); }
   bool lacks_copy(const std::string& module, const deployment::File& file) const override;

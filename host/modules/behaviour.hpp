@@ -46,21 +46,18 @@ class Behaviour {
   bool names_entity(std::uint32_t index) const {
     return table_.entity_id != nullptr && (message(index).flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
   }
-  // Requires: `names_entity(index)`.
-  shoal_status entity_id(std::uint32_t index, shoal_bytes body, const shoal_writer* id,
-                         const shoal_writer* error) const {
-    return table_.entity_id(state_, index, body, id, error);
-  }
-
   // Whether the message with this index can supply its event time.
   bool has_event_time(std::uint32_t index) const {
     return table_.event_time != nullptr && (message(index).flags & SHOAL_MESSAGE_TYPE_HAS_TIME) != 0;
   }
-  // Sets `time_ms`, which is negative if the message has no time. Unless `id` is null, the same decoding also
-  // does the work of `entity_id`. Requires: `has_event_time(index)`.
-  shoal_status event_time(std::uint32_t index, shoal_bytes body, std::int64_t& time_ms,
-                          const shoal_writer* id, const shoal_writer* error) const {
-    return table_.event_time(state_, index, body, &time_ms, id, error);
+  // Decodes a message for its time, which is negative if it has none, and for its entity's id. Either output
+  // may be null. Requires: the message can supply the others.
+  shoal_status examine(std::uint32_t index, shoal_bytes body, std::int64_t* time_ms, const shoal_writer* id,
+                       const shoal_writer* error, shoal_decoded* decoded) const {
+    if (table_.size > offsetof(shoal_entity_type, examine) && table_.examine != nullptr)
+      return table_.examine(state_, index, body, time_ms, id, error, decoded);
+    return time_ms == nullptr ? table_.entity_id(state_, index, body, id, error)
+                              : table_.event_time(state_, index, body, time_ms, id, error);
   }
 
   shoal_status construct(void* slot, const shoal_turn* turn) const {

@@ -105,6 +105,7 @@ class Generation {
   void* instance() const { return instance_; }
   const Readiness& readiness() const { return host_->readiness(); }
   std::vector<MetricValue> metrics() const { return host_->metrics(); }
+  std::shared_ptr<const std::string> published_metrics() const { return host_->published_metrics(); }
   const std::shared_ptr<Library>& library() const { return mapping_.library; }
   const Mapping& mapping() const { return mapping_; }
 

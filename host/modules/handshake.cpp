@@ -33,7 +33,7 @@ std::optional<std::string_view> bounded_string(const char* text, std::size_t byt
 }
 
 // The stride of a table is the size that its first element declares. It must be large enough for the fields
-// that this host knows, and keep them aligned.
+// of the first release, and keep them aligned.
 bool is_stride(std::uint32_t stride, std::size_t known_size) {
   constexpr std::uint32_t stride_max = 65'536;
   return stride >= known_size && stride <= stride_max && stride % 8 == 0;
@@ -241,7 +241,7 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   Numbered numbered;
   for (std::uint32_t index = 0; index < factory->type_count; ++index) {
     const shoal_entity_type* type = table_element(factory->types, index);
-    if (type->size != factory->types->size || !is_stride(type->size, sizeof(shoal_entity_type))) {
+    if (type->size != factory->types->size || !is_stride(type->size, offsetof(shoal_entity_type, examine))) {
       return bad_table(fmt::format(
           "entity type {}: its size field is wrong: rebuild the module with this host's SDK", index));
     }

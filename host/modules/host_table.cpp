@@ -51,7 +51,8 @@ HostTable::HostTable(std::string module, std::string host_version, LogFunction l
            &HostTable::abi_set_not_ready,
            &HostTable::abi_set_ready,
            data_directory_.empty() ? nullptr : data_directory_.c_str(),
-           cache_directory_.empty() ? nullptr : cache_directory_.c_str()} {}
+           cache_directory_.empty() ? nullptr : cache_directory_.c_str(),
+           &HostTable::abi_publish_metrics} {}
 
 void HostTable::log(shoal_log_level level, std::string_view text) const {
   if (!log_) {
@@ -132,6 +133,20 @@ shoal_status HostTable::abi_update_metric(void* state, std::uint32_t metric, std
   }
   updated.value.fetch_add(value, std::memory_order_relaxed);
   return SHOAL_STATUS_OK;
+}
+
+shoal_status HostTable::abi_publish_metrics(void* state, shoal_bytes json) noexcept {
+  if (json.size > published_bytes_max) return SHOAL_STATUS_TOO_LARGE;
+  auto& self = *static_cast<HostTable*>(state);
+  auto copy = std::make_shared<const std::string>(to_view(json));
+  const std::lock_guard lock(self.published_mutex_);
+  self.published_.swap(copy);
+  return SHOAL_STATUS_OK;
+}
+
+std::shared_ptr<const std::string> HostTable::published_metrics() const {
+  const std::lock_guard lock(published_mutex_);
+  return published_;
 }
 
 std::vector<MetricValue> HostTable::metrics() const {

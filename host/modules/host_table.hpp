@@ -8,6 +8,8 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +35,7 @@ class HostTable {
   static constexpr std::uint32_t metrics_max = 64;
   static constexpr std::uint64_t log_bytes_max = 4'096;
   static constexpr std::uint64_t help_bytes_max = 1'024;
+  static constexpr std::uint64_t published_bytes_max = 4 * 1024 * 1024;
 
   // `module` names the module in the log. `data_directory` is empty unless the module is a bundle.
   HostTable(std::string module, std::string host_version, LogFunction log, std::string data_directory = "",
@@ -43,6 +46,8 @@ class HostTable {
   // The result is valid as long as this object exists.
   const shoal_host* abi() const { return &abi_; }
   std::vector<MetricValue> metrics() const;
+  // The last argument of `publish_metrics`, which has not been validated, or null.
+  std::shared_ptr<const std::string> published_metrics() const;
   const Readiness& readiness() const { return readiness_; }
 
   // Metrics may be registered, and readiness withdrawn, only while the generation is being loaded. [control]
@@ -65,6 +70,7 @@ class HostTable {
   static shoal_status abi_register_metric(void* state, shoal_metric_kind kind, shoal_bytes name,
                                           shoal_bytes help, std::uint32_t* metric);
   static shoal_status abi_update_metric(void* state, std::uint32_t metric, std::int64_t value);
+  static shoal_status abi_publish_metrics(void* state, shoal_bytes json) noexcept;
   shoal_status register_metric(shoal_metric_kind kind, std::string_view name, std::string_view help,
                                std::uint32_t& metric);
 
@@ -76,6 +82,8 @@ class HostTable {
   std::array<Metric, metrics_max> metrics_;
   std::atomic<std::uint32_t> metric_count_{0};  // published after the metric's fields are written
   std::atomic<bool> registration_open_{true};
+  mutable std::mutex published_mutex_;
+  std::shared_ptr<const std::string> published_;
   Readiness readiness_;
   shoal_host abi_;
 };

@@ -17,7 +17,7 @@ Prepared PreparationRun::prepare(const SourceReader& reader, const LanePartition
     const WatchedTurn watch(ctx_.shared_state.turn_watch, type.number, "", shard.id());
     ctx_.turn.begin(shard.id(), {"", RecordView{&record}});
     ctx_.turn.entity().type = &type;
-    prepared = reader.preparer()->prepare(record, type);
+    prepared = reader.preparer()->prepare(record, type, decoded_.abi());
   }
   // The partition of such a record says nothing about the producers' partitioner.
   if (reader.plan().preparation.id != Preparation::IdFrom::key && !is_null(record.entity_id)) {
@@ -69,7 +69,9 @@ void PreparationRun::tick(const LaneSources& sources) {
       if (const auto* wait = partition->format_wait()) {
         const StoredRecord stored(wait->record);
         shoal_record record = *stored.get();
-        if (const Prepared prepared = prepare(*reader, *partition, record); prepared.must_wait) {
+        const Prepared prepared = prepare(*reader, *partition, record);
+        finish();
+        if (prepared.must_wait) {
           partition->explain_format_wait(prepared.why);
           continue;
         }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "host/engine/inputs/lane_sources.hpp"
+#include "host/engine/turns/decoded_message.hpp"
 
 namespace shoal::engine {
 
@@ -14,10 +15,12 @@ struct Prepared;
 
 class PreparationRun {
  public:
-  explicit PreparationRun(LaneContext& ctx) : ctx_(ctx) {}
+  explicit PreparationRun(LaneContext& ctx) : ctx_(ctx) { ctx.turn.set_decoded(decoded_.abi()); }
 
   // See RecordPreparer::prepare. Requires: the reader has a preparer.
   Prepared prepare(const SourceReader& reader, const LanePartition& partition, shoal_record& record);
+  // Must follow each `prepare`, after the record's turn if it has one, and before a module can be unloaded.
+  void finish() { decoded_.clear(); }
   // Resumes the partitions whose next records no longer have to wait.
   void tick(const LaneSources& sources);
 
@@ -34,6 +37,7 @@ class PreparationRun {
   std::uint64_t crashes_version_ = 0;
   std::vector<KnownCrash> crashes_;  // those that happened during a preparation
   std::string why_;
+  DecodedMessage decoded_;
 };
 
 }  // namespace shoal::engine

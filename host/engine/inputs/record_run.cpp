@@ -168,6 +168,7 @@ bool RecordRun::run_batch() {
     const Heading heading = look_ahead();
     if (running_->is_joined() && !select_input(index)) continue;
     run_record(*running_->partition, running_->records[index], heading);
+    preparations_.finish();
     if (ctx_.slice.ends_with_turn()) break;
   }
   note_plain_tells(partition.shard());

@@ -48,11 +48,12 @@ bool RecordPreparer::uses(std::string_view label) const {
   return is_from_generation(values_, label) || is_from_generation(keys_, label);
 }
 
-Prepared RecordPreparer::prepare(shoal_record& record, const modules::EntityType& type) {
+Prepared RecordPreparer::prepare(shoal_record& record, const modules::EntityType& type,
+                                 shoal_decoded* decoded) {
   const bool is_in_message = settings_.id == Preparation::IdFrom::message;
   Prepared prepared = settings_.derives_id() && !is_in_message ? convert_key(record) : Prepared{};
   if (prepared.is_ready()) prepared = convert_value(record, type);
-  return prepared.is_ready() && (is_in_message || settings_.reads_time) ? read_message(record, type)
+  return prepared.is_ready() && (is_in_message || settings_.reads_time) ? read_message(record, type, decoded)
                                                                         : prepared;
 }
 
@@ -89,7 +90,8 @@ Prepared RecordPreparer::convert_key(shoal_record& record) {
 }
 
 // Reads the entity id, the time, or both in one decoding.
-Prepared RecordPreparer::read_message(shoal_record& record, const modules::EntityType& type) {
+Prepared RecordPreparer::read_message(shoal_record& record, const modules::EntityType& type,
+                                      shoal_decoded* decoded) {
   const bool reads_id = settings_.id == Preparation::IdFrom::message;
   const modules::MessageType* message = type.find_message(message_of(record, message_));
   if (reads_id && (message == nullptr || !type.behaviour.names_entity(message->index)))
@@ -110,9 +112,8 @@ Prepared RecordPreparer::read_message(shoal_record& record, const modules::Entit
   const shoal_bytes body = message_body_of(record);
   std::int64_t time_ms = -1;
   const shoal_status status =
-      settings_.reads_time ? type.behaviour.event_time(message->index, body, time_ms,
-                                                       reads_id ? message_id_.abi() : nullptr, reason.abi())
-                           : type.behaviour.entity_id(message->index, body, message_id_.abi(), reason.abi());
+      type.behaviour.examine(message->index, body, settings_.reads_time ? &time_ms : nullptr,
+                             reads_id ? message_id_.abi() : nullptr, reason.abi(), decoded);
   const auto reject = [&](DeadLetterReason code, std::string_view function, std::string_view what) {
     return rejection(code,
                      fmt::format("{} of message '{}' {}{}", function, message->name, what, reason.text()));

@@ -30,7 +30,8 @@ class RecordPreparer {
   RecordPreparer(Preparation settings, MessageNumber message, const modules::FormatTable* formats);
 
   // The result, and what is added to the record, are valid until the next call of a non-const function.
-  Prepared prepare(shoal_record& record, const modules::EntityType& type);
+  // The module may leave the message in `decoded`, which must be empty.
+  Prepared prepare(shoal_record& record, const modules::EntityType& type, shoal_decoded* decoded = nullptr);
   // Switches to the current versions of the formats, and releases the former ones.
   void follow_formats();
   // Whether a format in use is from this generation (see Generation::label).
@@ -42,7 +43,7 @@ class RecordPreparer {
   void follow_format(Converter& converter, const std::string& name) const;
   Prepared convert_value(shoal_record& record, const modules::EntityType& type);
   Prepared convert_key(shoal_record& record);
-  Prepared read_message(shoal_record& record, const modules::EntityType& type);
+  Prepared read_message(shoal_record& record, const modules::EntityType& type, shoal_decoded* decoded);
   Prepared rejection(DeadLetterReason reason, std::string why);
   Prepared failure(const std::string& format, const modules::Conversion& conversion);
 

@@ -19,6 +19,7 @@ void Turn::copy_call(const Turn& other) {
   const std::int64_t now_ns = abi_.now_ns;
   abi_ = other.abi_;
   abi_.state = this;
+  abi_.decoded = nullptr;  // it belongs to the other turn's thread
   abi_.now_ns = now_ns;
   entity_ = other.entity_;
   input_ = other.input_;

@@ -162,6 +162,8 @@ class Turn {
     options_.sinks = &sinks;
     converter_.reset();
   }
+  // Sets where turns find a message that is decoded already. It must outlive them.
+  void set_decoded(shoal_decoded* decoded) { abi_.decoded = decoded; }
   // Sets the replicas that turns may read. They must outlive the turn.
   void set_replicas(const Replicas* replicas) { options_.replicas = replicas; }
 

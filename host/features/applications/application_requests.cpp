@@ -97,6 +97,7 @@ void add_applications(HostParts& host, ApplicationRequests& requests) {
   host.health.add_warnings(std::bind_front(&LoadingStatus::add_warnings, &loading.status()));
   host.health.add_status([&loading](management::Status& status) {
     status.module_metrics = loading.runtime().metrics();
+    status.published_metrics = loading.runtime().published_metrics();
     status.deployments = loading.status().deployments();
   });
 }

@@ -278,8 +278,8 @@ void EntityRun::assign_time(shoal_record& record, const SampledRecord& sampled, 
   const modules::MessageType* message = type_.find_message(sampled.message);
   const modules::BoundedWriter why(modules::error_bytes_max);
   if (message == nullptr || !type_.behaviour.has_event_time(message->index) ||
-      type_.behaviour.event_time(message->index, engine::message_body_of(record), record.event_time_ms,
-                                 nullptr, why.abi()) != SHOAL_STATUS_OK)
+      type_.behaviour.examine(message->index, engine::message_body_of(record), &record.event_time_ms, nullptr,
+                              why.abi(), nullptr) != SHOAL_STATUS_OK)
     record.event_time_ms = engine::no_event_time;
   seen["event_time_ms"].push_back({{"", as_json(record.event_time_ms)}});
 }
@@ -294,8 +294,8 @@ Observation EntityRun::receive(std::size_t index) {
   if (!is_null(record.entity_id) && !is_null(record.value) && message != nullptr &&
       type_.behaviour.names_entity(message->index)) {
     modules::BoundedWriter id_or_error(modules::error_bytes_max);
-    type_.behaviour.entity_id(message->index, engine::message_body_of(record), id_or_error.abi(),
-                              id_or_error.abi());
+    type_.behaviour.examine(message->index, engine::message_body_of(record), nullptr, id_or_error.abi(),
+                            id_or_error.abi(), nullptr);
     seen["entity_id"].push_back({{"", as_text(id_or_error.text())}});
   }
   DeadLetterReason reason = admit(record, message);

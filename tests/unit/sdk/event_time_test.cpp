@@ -6,8 +6,11 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "shoal/context.hpp"
+#include "shoal/detail/message_table.hpp"
+#include "shoal/json.hpp"
 
 namespace shoal {
 namespace {
@@ -25,6 +28,46 @@ TEST(EventTime, AMessagesTimeIsRoundedDownToMilliseconds) {
   EXPECT_EQ(detail::message_time_ms(Timestamp() + 1'999us), 1);
   EXPECT_LT(detail::message_time_ms(Timestamp() - 1us), 0);
   EXPECT_LT(detail::message_time_ms(std::optional<std::int64_t>()), 0);
+}
+
+struct NamedReading {
+  std::int64_t at = 0;
+  std::string name;
+  SHOAL_FIELDS(NamedReading, at, name)
+  std::int64_t event_time() const { return at; }
+};
+
+// The body changes in place, which shows whether a turn decodes it again.
+TEST(EventTime, OnlyTheFirstTurnOfTheSameRecordReusesItsDecoding) {
+  std::string body = R"({"at": 1, "name": "a name that is too long for the string itself"})";
+  const std::string copy = body;
+  detail::MessageEntry entry{}, other{};
+  entry.codec = other.codec = &json;
+  alignas(16) std::byte object[sizeof(NamedReading)];
+  shoal_decoded decoded{sizeof decoded, sizeof object, object, nullptr, {}, nullptr};
+  shoal_turn turn{};
+  turn.decoded = &decoded;
+  std::int64_t time_ms = 0;
+  const auto examine = [&] {
+    return detail::examine_message<NamedReading>(entry, detail::to_abi(body), &time_ms, nullptr, nullptr,
+                                                 &decoded);
+  };
+  const auto time_in_turn = [&](const detail::MessageEntry& message, const std::string& text) {
+    return detail::message_of_turn<NamedReading>(message, turn, detail::to_abi(text)).at;
+  };
+  body[7] = '2';
+  ASSERT_EQ(examine(), SHOAL_STATUS_OK);
+  body[7] = '3';
+  EXPECT_EQ(time_in_turn(entry, copy), 1) << "another record";
+  EXPECT_EQ(time_in_turn(other, body), 3) << "another module";
+  EXPECT_EQ(time_in_turn(entry, body), 2);
+  EXPECT_EQ(time_in_turn(entry, body), 3) << "a repeated turn";
+  decoded.destroy(object);
+
+  decoded = {sizeof decoded, sizeof object - 1, object, nullptr, {}, nullptr};
+  ASSERT_EQ(examine(), SHOAL_STATUS_OK);
+  EXPECT_EQ(time_ms, 3);
+  EXPECT_EQ(decoded.tag, nullptr) << "it does not fit";
 }
 
 TEST(EventTime, ATimedTypesHandlerDoesNotFallBackToTheWallClock) {

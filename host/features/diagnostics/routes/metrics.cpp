@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "host/api/json_codec.hpp"
+#include "host/features/diagnostics/routes/module_metrics.hpp"
 #include "shoal/abi/module.h"
 
 namespace shoal::management {
@@ -116,23 +117,6 @@ void add_histogram(MetricsText& text, const MetricLabels& labels, const Duration
   text.histogram(labels, buckets, latency.count, latency.sum_seconds);
 }
 
-// If one module registers a name as a counter and another as a gauge, the metric is untyped.
-void add_modules(MetricsText& text, const std::vector<ModuleMetric>& metrics) {
-  std::map<std::string, std::vector<const ModuleMetric*>> families;
-  for (const ModuleMetric& metric : metrics) families["shoal_module_" + metric.name].push_back(&metric);
-  for (const auto& [name, family] : families) {
-    const ModuleMetric& first = *family.front();
-    const bool is_of_one_type = std::ranges::all_of(
-        family, [&first](const ModuleMetric* metric) { return metric->is_counter == first.is_counter; });
-    const MetricType type = first.is_counter ? MetricType::counter : MetricType::gauge;
-    text.family(name, is_of_one_type ? type : MetricType::untyped, first.help);
-    for (const ModuleMetric* metric : family) {
-      text.sample({{"module", metric->module}, {"generation", std::to_string(metric->generation)}},
-                  metric->value);
-    }
-  }
-}
-
 }  // namespace
 
 std::string metrics_page(Status status) {
@@ -151,7 +135,7 @@ std::string metrics_page(Status status) {
   begin_family(text, turn_duration_metric());
   for (const MessageStatus& one : status.messages)
     add_histogram(text, {{"type", one.type}, {"message", one.message}}, one.durations);
-  add_modules(text, status.module_metrics);
+  add_module_metrics(text, status);
   return text.text();
 }
 

@@ -58,12 +58,12 @@ class MetricsText {
   // Requires: the current family is a histogram.
   void histogram(const MetricLabels& labels, const std::vector<MetricBucket>& buckets, std::uint64_t count,
                  double sum);
+  // Adds a sample whose name is that of the current family plus `suffix`.
+  void line(std::string_view suffix, const MetricLabels& labels, const MetricValue& value);
 
   const std::string& text() const { return text_; }
 
  private:
-  void line(std::string_view suffix, const MetricLabels& labels, const MetricValue& value);
-
   std::string text_;
   std::string head_;  // the family's HELP and TYPE lines, buffered until its first sample
   std::string name_;

@@ -271,6 +271,19 @@ typedef struct shoal_effects {
   void (*accept)(const struct shoal_turn* turn);
 } shoal_effects;
 
+/* Since revision 3: the host's memory for a message that `examine` has decoded, so that the turn of its
+ * record need not decode it again. */
+typedef struct shoal_decoded {
+  uint32_t size;     /* sizeof(shoal_decoded) */
+  uint32_t capacity; /* of `object`, in bytes */
+  void* object;      /* aligned to 16 bytes */
+  /* The module sets the following fields, which the host resets after the record's turn. A turn may be that
+   * of another input or module, so it uses `object` only if it recognizes both `tag` and `body.data`. */
+  const void* tag;
+  shoal_bytes body;
+  void (*destroy)(void* object); /* may be NULL; the host calls it before it resets the fields */
+} shoal_decoded;
+
 /* One call into a behaviour. */
 typedef struct shoal_turn {
   uint32_t size; /* sizeof(shoal_turn) */
@@ -293,6 +306,7 @@ typedef struct shoal_turn {
    * discards such a turn, and treats the input as late, unless the turn calls `accept`, or passes the input
    * on towards a type downstream. */
   int64_t watermark_ms;
+  shoal_decoded* decoded; /* since revision 3; may be NULL */
 } shoal_turn;
 
 /* Values for shoal_message_type.flags. */
@@ -419,6 +433,11 @@ typedef struct shoal_entity_type {
   /* Handles the entity's alarm, whose time is the turn's `event_time_ms`. The turn begins without an alarm.
    */
   shoal_status (*on_alarm)(void* type, void* slot, const shoal_turn* turn);
+
+  /* Since revision 3: does the work of `event_time`, or of `entity_id` if `time_ms` is NULL, and may keep the
+   * decoded message in `decoded`, unless that is NULL. Optional. [any-thread] */
+  shoal_status (*examine)(void* type, uint32_t message_index, shoal_bytes body, int64_t* time_ms,
+                          const shoal_writer* id, const shoal_writer* error, shoal_decoded* decoded);
 } shoal_entity_type;
 
 /* The result of `get_factory("shoal.entity/1")`. */

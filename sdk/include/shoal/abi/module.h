@@ -14,7 +14,7 @@ extern "C" {
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
 /* The ABI revision. A host loads the modules of its own revision and of all earlier ones. */
-#define SHOAL_ABI UINT32_C(2)
+#define SHOAL_ABI UINT32_C(3)
 
 #define SHOAL_MODULE_ENTRY_NAME "shoal_module_entry"
 
@@ -54,6 +54,10 @@ typedef struct shoal_host {
    * fetch or compute again. All versions of the module share it, and it outlasts a restart. NULL if there is
    * none. */
   const char* cache_directory;
+  /* Since revision 3: replaces the metrics that the module keeps itself, such as those of a library. The host
+   * exports them beside the registered ones. sdk/ABI.md specifies the JSON. Returns TOO_LARGE beyond 4 MiB.
+   * [any-thread] */
+  shoal_status (*publish_metrics)(void* state, shoal_bytes json);
 } shoal_host;
 
 typedef struct shoal_module {

@@ -3,7 +3,9 @@
 
 #include <array>
 #include <cstdint>
+#include <new>
 #include <string>
+#include <utility>
 
 #include "shoal/abi/entity.h"
 #include "shoal/detail/boundary.hpp"
@@ -39,9 +41,54 @@ shoal_status write_time_and_id(const Message& message, std::int64_t* time_ms, co
 }
 
 template <class Message>
+concept Examined = NamesEntity<Message> || HasEventTime<Message>;
+
+template <class Message>
+void keep_decoded(shoal_decoded* decoded, const MessageEntry& entry, shoal_bytes body, Message& message) {
+  if (decoded == nullptr || sizeof(Message) > decoded->capacity || alignof(Message) > 16) return;
+  ::new (decoded->object) Message(std::move(message));
+  decoded->tag = &entry;
+  decoded->body = body;
+  decoded->destroy = [](void* object) { static_cast<Message*>(object)->~Message(); };
+}
+
+// Returns the message that was kept for this body, or null. A repeated turn gets null, so the caller may move
+// from the result.
+template <class Message>
+Message* take_decoded(shoal_decoded* decoded, const MessageEntry& entry, shoal_bytes body) {
+  if (decoded == nullptr || decoded->tag != &entry || decoded->body.data != body.data) return nullptr;
+  decoded->tag = nullptr;
+  return static_cast<Message*>(decoded->object);
+}
+
+template <class Message>
+Message decode_message(const MessageEntry& entry, const shoal_turn& turn, shoal_bytes body) {
+  if constexpr (Undecoded<Message>) {
+    return Message{to_view(body)};
+  } else {
+    Message message{};
+    // A tell or an ask without required fields may omit its body. A record may not.
+    if (!Described<Message> || body.size != 0 || turn.record != nullptr) {
+      decode_into(*entry.codec, to_view(body), message);
+    } else if constexpr (Described<Message>) {
+      read_no_body(ValueSlot::of(message));
+    }
+    return message;
+  }
+}
+
+template <class Message>
+Message message_of_turn(const MessageEntry& entry, const shoal_turn& turn, shoal_bytes body) {
+  if constexpr (Examined<Message>) {
+    if (auto* kept = take_decoded<Message>(turn.decoded, entry, body)) return std::move(*kept);
+  }
+  return decode_message<Message>(entry, turn, body);
+}
+
+template <class Message>
 shoal_status examine_message(const MessageEntry& entry, shoal_bytes body, std::int64_t* time_ms,
-                             const shoal_writer* id, const shoal_writer* error) {
-  if constexpr (!NamesEntity<Message> && !HasEventTime<Message>) {
+                             const shoal_writer* id, const shoal_writer* error, shoal_decoded* decoded) {
+  if constexpr (!Examined<Message>) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   } else if constexpr (Undecoded<Message>) {
     return write_time_and_id(Message{to_view(body)}, time_ms, id);
@@ -53,25 +100,33 @@ shoal_status examine_message(const MessageEntry& entry, shoal_bytes body, std::i
       report(error, std::string("message '") + entry.name + "': " + failure.what());
       return SHOAL_STATUS_UNDECODABLE;
     }
-    return write_time_and_id(message, time_ms, id);
+    const shoal_status status = write_time_and_id(message, time_ms, id);
+    keep_decoded(decoded, entry, body, message);
+    return status;
   }
 }
 
-// Implements shoal_entity_type.event_time and .entity_id for the declaration `Type::entity`.
+// Implements shoal_entity_type.examine, .event_time and .entity_id for the declaration `Type::entity`.
 template <class Type, class Messages = typename Type::Entity::Messages>
 struct MessageFunctions;
 
 template <class Type, class... Messages>
 struct MessageFunctions<Type, Types<Messages...>> {
-  static shoal_status event_time(void*, std::uint32_t index, shoal_bytes body, std::int64_t* time_ms,
-                                 const shoal_writer* id, const shoal_writer* error) noexcept {
+  static shoal_status examine(void*, std::uint32_t index, shoal_bytes body, std::int64_t* time_ms,
+                              const shoal_writer* id, const shoal_writer* error,
+                              shoal_decoded* decoded) noexcept {
     static constexpr std::array table{&examine_message<Messages>...};
     if (index >= table.size()) return SHOAL_STATUS_INVALID_ARGUMENT;
     try {
-      return table[index](Type::entity.messages[index], body, time_ms, id, error);
+      return table[index](Type::entity.messages[index], body, time_ms, id, error, decoded);
     } catch (...) {
       return report_exception(error);
     }
+  }
+
+  static shoal_status event_time(void* type, std::uint32_t index, shoal_bytes body, std::int64_t* time_ms,
+                                 const shoal_writer* id, const shoal_writer* error) noexcept {
+    return examine(type, index, body, time_ms, id, error, nullptr);
   }
 
   static shoal_status entity_id(void* type, std::uint32_t index, shoal_bytes body, const shoal_writer* id,

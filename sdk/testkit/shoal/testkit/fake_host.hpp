@@ -39,6 +39,7 @@ class FakeHost {
     abi_.set_ready = &set_ready;
     abi_.register_metric = &register_metric;
     abi_.update_metric = &update_metric;
+    abi_.publish_metrics = [](void*, shoal_bytes) -> shoal_status { return SHOAL_STATUS_OK; };
 #ifdef SHOAL_DATA_DIRECTORY  // shoal_add_module() defines it for the tests of a bundle with DATA
     abi_.data_directory = SHOAL_DATA_DIRECTORY;
 #endif

@@ -42,8 +42,8 @@ TEST_F(ModuleTableTest, GoodOnePasses) { EXPECT_EQ(refusal(), ""); }
 TEST_F(ModuleTableTest, HandshakeComesFirst) {
   module_.id = nullptr;
   module_.size = 16;
-  module_.abi = 3;
-  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 3, this host has revision 2"));
+  module_.abi = 4;
+  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 4, this host has revision 3"));
   module_.magic = 0;
   EXPECT_THAT(refusal(), HasSubstr("wrong magic number"));
 }
@@ -158,7 +158,7 @@ TEST_F(EntityTableTest, FactoryIsChecked) {
 
 TEST_F(EntityTableTest, SizesAreChecked) {
   constexpr std::uint32_t whole = sizeof(shoal_entity_type);
-  for (const std::uint32_t size : {0U, whole - 8, whole + 1, ~0U}) {
+  for (const std::uint32_t size : {0U, whole - 16, whole + 1, ~0U}) {
     types_[0].size = types_[1].size = size;
     EXPECT_THAT(refusal(), HasSubstr("entity type 0: its size field is wrong")) << size;
   }

@@ -192,6 +192,29 @@ TEST(Metrics, MessageDeadLettersHaveTheirReasonAlsoWhereThereWereNone) {
   EXPECT_EQ(sample_value(page, "shoal_record_dead_letters_total", {{"reason", "undecodable"}}), 2);
 }
 
+TEST(Metrics, PublishedMetricsCannotBreakThePage) {
+  const auto json = [](const char* text) { return std::make_shared<const std::string>(text); };
+  Status status;
+  status.module_metrics = {{"native", 3, "seen_total", "Orders.", true, 7}};
+  const auto shop = json(R"([
+    ["seen_total", "counter", "", [["", {"module": "m\"1"}, "2.5"], ["", {"a b": ""}, "1"]]],
+    ["wait", "histogram", "Waits.", [["_bucket", {"le": "+Inf"}, "2"], ["_sum", {}, "nan"]]],
+    ["no name", "gauge", "", [["", {}, "1"]]]])");
+  status.published_metrics = {{"shop", 1, shop}, {"broken", 2, json(R"([["seen_total", "counter"]])")}};
+  const std::string page = metrics_page(status);
+  EXPECT_EQ(page.substr(page.find("# HELP shoal_module_seen_total")),
+            R"(# HELP shoal_module_seen_total Orders.
+# TYPE shoal_module_seen_total counter
+shoal_module_seen_total{module="native",generation="3"} 7
+shoal_module_seen_total{module="shop",exported_module="m\"1",generation="1"} 2.5
+# HELP shoal_module_wait Waits.
+# TYPE shoal_module_wait histogram
+shoal_module_wait_bucket{module="shop",generation="1",le="+Inf"} 2
+shoal_module_wait_sum{module="shop",generation="1"} NaN
+)");
+  EXPECT_EQ(page.find("no name"), std::string::npos);
+}
+
 TEST(Metrics, WhatModulesCountThemselves) {
   Status status;
   status.module_metrics = {{"orders", 1, "paid_total", "Orders\npaid \xff.", true, 7},
