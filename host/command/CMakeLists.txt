@@ -59,6 +59,7 @@ shoal_library(shoal_command
     kafka_commands.cpp
     key_commands.cpp
     list_command.cpp
+    local_cluster.cpp
     long_task.cpp
     module_calls.cpp
     module_commands.cpp

@@ -11,6 +11,7 @@
 #include "host/app.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
+#include "host/command/local_cluster.hpp"
 #include "host/config/explain.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/credential_watch.hpp"
@@ -41,11 +42,15 @@ void add_run(const Command& command) {
   auto& seeds = command.state<std::vector<std::string>>();
   command.option("--seed", seeds, "A host of the cluster to join; overrides cluster.seeds; repeatable")
       .form("HOST:PORT");
+  auto& processes = command.state<std::optional<std::uint32_t>>();
+  command.number("--processes", processes, {1, 256},
+                 "Run this many hosts as one cluster, and restart those that die");
   command.action([&, command]() -> Exit {
     if (!seeds.empty())
       source.sets.push_back("cluster.seeds=" + management::write_json(management::value_of(seeds)));
     const auto load = [&] { return load_configuration(source, command.process()); };
     SHOAL_TRY(loaded, load());
+    if (processes) return run_local_cluster(*processes, source, loaded);
     process::start_logging(loaded.config.log);
     if (process::unoptimized_notice != nullptr) spdlog::warn(process::unoptimized_notice);
     const int exit_code = host::run(std::move(loaded), load);

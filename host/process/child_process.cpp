@@ -245,10 +245,11 @@ std::optional<std::string> ChildProcess::ending() const {
   return name == nullptr ? fmt::format("by signal {}", info.si_status) : fmt::format("by SIG{}", name);
 }
 
-bool ChildProcess::has_succeeded() const {
+std::optional<int> ChildProcess::exit_code() const {
   siginfo_t info{};
-  return ::waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-         info.si_pid != 0 && info.si_code == CLD_EXITED && info.si_status == 0;
+  const bool has_exited = ::waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+                          info.si_pid != 0 && info.si_code == CLD_EXITED;
+  return has_exited ? std::optional(info.si_status) : std::nullopt;
 }
 
 void ChildProcess::terminate() const { ::kill(-id_, SIGTERM); }

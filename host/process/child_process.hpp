@@ -6,6 +6,7 @@
 // signals or descriptors. Its stdin is empty, its stdout and stderr go to `output`, and its descriptor
 // `channel_in_child` is a socket, the channel, over which it talks to its parent.
 
+#include <signal.h>
 #include <sys/types.h>
 
 #include <chrono>
@@ -68,10 +69,13 @@ class ChildProcess {
   // Says how the child ended, such as "by SIGSEGV" or "with exit code 3". Returns nullopt while the child
   // runs.
   std::optional<std::string> ending() const;
-  // Whether the child has exited with code 0.
-  bool has_succeeded() const;
+  // Returns nullopt while the child runs, and if a signal has ended it.
+  std::optional<int> exit_code() const;
+  bool has_succeeded() const { return exit_code() == 0; }
   // Sends SIGTERM to the process group.
   void terminate() const;
+  // Sends a signal to the child alone.
+  void send_signal(int number) const { ::kill(id_, number); }
   // The child's resident and swapped memory, excluding mapped files.
   std::uint64_t memory_bytes() const;
 

@@ -18,7 +18,7 @@ file(CONFIGURE OUTPUT mine.cpp CONTENT "${text}" @ONLY)
 shoal_test_module(mine SOURCE ${CMAKE_CURRENT_BINARY_DIR}/mine.cpp)
 
 # These mostly wait, so other tests may run beside them.
-foreach(subject strategies bad_strategies least_load reopens replicas)
+foreach(subject strategies bad_strategies least_load reopens replicas processes)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
     LABELS process TIMEOUT ${timeout}
