@@ -54,6 +54,7 @@ struct DevModule {
   std::optional<fs::path> config;  // default: host.toml in the directory, if it exists
   bool reset = false;
   bool shows_host_log = false;
+  std::optional<std::uint16_t> debugpy_port;
 };
 
 class EditLoop {
@@ -68,6 +69,8 @@ class EditLoop {
         config_(std::move(config)),
         client_(std::move(client)),
         processes_(std::move(watcher), request.shows_host_log) {
+    if (request.debugpy_port)
+      variables_.push_back(fmt::format("PYSHOAL_DEV_DEBUGPY={}", *request.debugpy_port));
     client_.port = config_.node.management_port;
     client_.timeout = apply_timeout;
   }
@@ -152,7 +155,7 @@ class EditLoop {
   bool start_host() {
     ++host_starts_;
     client_.port = config_.node.management_port;
-    if (const auto started = processes_.start_host(host_arguments()); !started) {
+    if (const auto started = processes_.start_host(host_arguments(), variables_); !started) {
       print_line(fmt::format("host: not started: {}", started.error().message));
       return false;
     }
@@ -399,6 +402,7 @@ class EditLoop {
   const Process& process_;
   const std::string author_ = author_of(process_);
   ModuleProject& project_;
+  std::vector<std::string> variables_ = project_.debugger_variables();
   const ConfigSource source_;
   config::Config config_;
   // A developer wants to see the failures of the saved code, not the replies of the code before it.
@@ -427,6 +431,13 @@ int run_edit_loop(const DevModule& request, const Process& process) {
   ConfigSource source{
       request.config,
       {"node.data_dir=" + (project.build_directory() / "data").string(), "node.accept_modules=true"}};
+  // A turn may wait at a breakpoint indefinitely.
+  if (!project.debugger_variables().empty()) {
+    source.sets.insert(source.sets.end(), {"node.turn_timeout=0s", "node.turn_warning=0s"});
+  } else if (request.debugpy_port) {
+    return fail(error(ErrorCode::invalid_argument,
+                      "--debugpy needs a Python project: attach gdb to the host instead"));
+  }
   if (const fs::path file = project.directory() / "host.toml"; !source.file && fs::exists(file, ignored))
     source.file = file;
   auto loaded = load_configuration(source, process);
@@ -456,6 +467,8 @@ void add_dev_module(const Command& dev) {
   command.flag("--reset", request.reset, "Start entities empty if the new code cannot load their state");
   command.flag("--host-log", request.shows_host_log,
                "Show the host's whole log, not only its warnings and errors");
+  command.number("--debugpy", request.debugpy_port, {1, 65'535},
+                 "Let a Python debugger attach at this port of 127.0.0.1");
   command.footer(
       "Builds without optimization, or packs, in DIR/build/dev, where the host also stores its data.\n"
       "Exits on SIGINT or SIGTERM. When the configuration is saved, its application is applied with all\n"

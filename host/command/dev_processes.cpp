@@ -87,9 +87,11 @@ bool DevProcesses::run_tool(std::vector<std::string> arguments) {
   return has_succeeded;
 }
 
-Result<void> DevProcesses::start_host(std::vector<std::string> arguments) {
+Result<void> DevProcesses::start_host(std::vector<std::string> arguments,
+                                      const std::vector<std::string>& variables) {
   arguments.insert(arguments.begin(), "shoal");
-  SHOAL_TRY(started, process::ChildProcess::start("/proc/self/exe", std::move(arguments)));
+  SHOAL_TRY(started, process::ChildProcess::start("/proc/self/exe", std::move(arguments),
+                                                  process::ChildProcess::Environment::inherited, variables));
   host_ = std::make_unique<Child>(Child{std::move(started)});
   return success();
 }

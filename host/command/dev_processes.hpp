@@ -38,8 +38,8 @@ class DevProcesses {
   // stderr if it fails, or if a compiler has warned.
   bool run_tool(std::vector<std::string> arguments);
 
-  // Starts this program with `arguments`.
-  Result<void> start_host(std::vector<std::string> arguments);
+  // Starts this program with `arguments`, and with these additional NAME=VALUE pairs in its environment.
+  Result<void> start_host(std::vector<std::string> arguments, const std::vector<std::string>& variables);
   bool has_host() const { return host_ != nullptr; }
   // Returns a description of how the host exited, only once per exit. Returns nullopt while the host is
   // running.

@@ -151,6 +151,10 @@ class PythonProject final : public ModuleProject {
     return "A changed field needs a state version: older=[shoal.Version(NUMBER, Former, migrate=...)]";
   }
 
+  std::vector<std::string> debugger_variables() const override {
+    return {"PYSHOAL_DEV_PID=" + std::to_string(::getpid()), "PYSHOAL_DEV_SOURCES=" + inputs_.string()};
+  }
+
  private:
   const std::filesystem::path output_ = build_directory() / "packed";
   const std::filesystem::path inputs_ = build_directory() / "inputs.txt";

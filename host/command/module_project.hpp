@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -30,6 +31,8 @@ class ModuleProject {
   virtual std::optional<Files> build(DevProcesses& processes) = 0;
   // Says how to change a field so that the saved states still load.
   virtual std::string_view migration_advice() const = 0;
+  // Returns the variables with which a debugger works inside the host; none if the language needs none.
+  virtual std::vector<std::string> debugger_variables() const { return {}; }
 
  protected:
   explicit ModuleProject(std::filesystem::path directory) : directory_(std::move(directory)) {}

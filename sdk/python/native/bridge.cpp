@@ -23,12 +23,15 @@ struct Tables {
     int has_replies = 0;
     int has_reminders = 0;
     int has_alarms = 0;
-    if (!PyArg_ParseTuple(declaration, "sIIpppIIO", &type.name, &type.execution, &type.flags, &has_replies,
-                          &has_reminders, &has_alarms, &type.state_version, &type.state_version_min, &list))
+    int has_start = 0;
+    if (!PyArg_ParseTuple(declaration, "sIIppppIIO", &type.name, &type.execution, &type.flags, &has_replies,
+                          &has_reminders, &has_alarms, &has_start, &type.state_version,
+                          &type.state_version_min, &list))
       return false;
     if (!has_replies) type.on_reply = nullptr;
     if (!has_reminders) type.on_reminder = nullptr;
     if (!has_alarms) type.on_alarm = nullptr;
+    if (has_start) add_start_hook(type);
     if (type.state_version_min == 0) type.save_as = nullptr;
     for (shoal_message_type& message : messages.emplace_back(PyList_Size(list))) {
       message.size = sizeof(message);
@@ -48,13 +51,13 @@ struct Tables {
 };
 
 bool open_generation(Instance& instance, const shoal_config& config) {
-  if (!instance.log) return false;
-  PyCapsule_SetContext(instance.log.get(), const_cast<shoal_host*>(&instance.host));
+  if (!instance.capsule) return false;
+  PyCapsule_SetContext(instance.capsule.get(), const_cast<shoal_host*>(&instance.host));
   const Object module(PyImport_ImportModule("shoal._host"));
   if (!module) return false;
   instance.generation.reset(PyObject_CallMethod(module.get(), "Generation", "yNO",
                                                 instance.host.data_directory, to_python(config.json),
-                                                instance.log.get()));
+                                                instance.capsule.get()));
   if (!instance.generation) return false;
   auto tables = std::make_unique<Tables>();
   tables->declarations.reset(PyObject_CallMethod(instance.generation.get(), "load", "k", types_max));
@@ -71,7 +74,7 @@ void deinit(void* pointer) {
   const std::unique_ptr<Instance> instance(static_cast<Instance*>(pointer));
   if (instance->generation && !Object(PyObject_CallMethod(instance->generation.get(), "close", nullptr)))
     PyErr_WriteUnraisable(instance->generation.get());
-  if (instance->log) PyCapsule_SetContext(instance->log.get(), nullptr);
+  if (instance->capsule) PyCapsule_SetContext(instance->capsule.get(), nullptr);
 }
 
 shoal_status init(const shoal_host* host, const shoal_config* config, const shoal_writer* error,
@@ -79,7 +82,7 @@ shoal_status init(const shoal_host* host, const shoal_config* config, const shoa
   start_interpreter();
   const Gil gil;
   auto* instance = new Instance{*host, nullptr, nullptr};
-  instance->log.reset(PyCapsule_New(instance, nullptr, nullptr));
+  instance->capsule.reset(PyCapsule_New(instance, nullptr, nullptr));
   if (open_generation(*instance, *config)) {
     *result = instance;
     return SHOAL_STATUS_OK;
@@ -119,6 +122,14 @@ PyObject* write_log(PyObject*, PyObject* arguments) {
   return Py_NewRef(Py_None);
 }
 
+PyObject* publish_metrics(PyObject*, PyObject* arguments) {
+  PyObject* capsule = nullptr;
+  shoal_bytes json{};
+  if (!PyArg_ParseTuple(arguments, "O!O&", &PyCapsule_Type, &capsule, borrow_bytes, &json)) return nullptr;
+  const auto* host = static_cast<shoal_host*>(PyCapsule_GetContext(capsule));
+  return PyBool_FromLong(host == nullptr || host->publish_metrics(host->state, json) == SHOAL_STATUS_OK);
+}
+
 PyObject* interrupt_overdue(PyObject*, PyObject* arguments) {
   PyObject* exception = nullptr;
   std::int64_t clock_ms = 0;
@@ -143,6 +154,7 @@ extern "C" SHOAL_EXPORT const shoal_module shoal_python_bridge{
 
 PyMODINIT_FUNC PyInit__bridge() {
   static PyMethodDef functions[] = {{"log", write_log, METH_VARARGS, nullptr},
+                                    {"publish_metrics", publish_metrics, METH_VARARGS, nullptr},
                                     {"interrupt_overdue", interrupt_overdue, METH_VARARGS, nullptr},
                                     {}};
   static PyModuleDef definition{PyModuleDef_HEAD_INIT, "shoal._bridge", {}, -1, functions, {}, {}, {}, {}};

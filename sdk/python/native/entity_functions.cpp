@@ -29,7 +29,14 @@ struct Type {
   shoal_execution execution = SHOAL_EXECUTION_LANE;
 };
 
-enum TurnIndex : std::uint32_t { reply_turn, reminder_turn, alarm_turn, set_row_turn, first_message_turn };
+enum TurnIndex : std::uint32_t {
+  reply_turn,
+  reminder_turn,
+  alarm_turn,
+  start_turn,
+  set_row_turn,
+  first_message_turn
+};
 
 struct Slot {
   shoal_bytes json() const { return {data, size}; }
@@ -51,6 +58,13 @@ shoal_status report_failure(const shoal_host& host, const shoal_writer* error) {
 shoal_status construct(void*, void* slot, const shoal_turn*) {
   ::new (slot) Slot;
   return SHOAL_STATUS_OK;
+}
+
+// A constructor has no state yet, and cannot send, so `on_start` runs in a timer.
+shoal_status construct_and_start(void* type, void* slot, const shoal_turn* turn) {
+  const shoal_timer timer{sizeof(shoal_timer), 0, detail::to_abi("start"), 0, 0, {}};
+  const shoal_status status = turn->effects->set_timer(turn, &timer);
+  return status == SHOAL_STATUS_OK ? construct(type, slot, turn) : status;
 }
 
 void destroy(void* type, void* slot) {
@@ -139,6 +153,12 @@ shoal_status on_reminder(void* type, void* slot, const shoal_turn* turn, shoal_b
 shoal_status on_alarm(void* type, void* slot, const shoal_turn* turn) {
   const Gil gil;
   return run_turn(type, slot, turn, alarm_turn, Py_NewRef(Py_None));
+}
+
+shoal_status on_start(void* type, void* slot, const shoal_turn* turn, shoal_bytes,
+                      const shoal_continuation*) {
+  const Gil gil;
+  return run_turn(type, slot, turn, start_turn, Py_NewRef(Py_None));
 }
 
 shoal_status set_row(void* type, const shoal_turn* turn, shoal_bytes key, shoal_bytes json) {
@@ -272,6 +292,11 @@ shoal_entity_type entity_functions(std::size_t index) {
   type.entity_id = entity_id;
   type.event_time = event_time;
   return type;
+}
+
+void add_start_hook(shoal_entity_type& type) {
+  type.construct = construct_and_start;
+  type.on_timer = on_start;
 }
 
 shoal_status write_result(const Object& result, const shoal_writer& writer, const shoal_host& host,

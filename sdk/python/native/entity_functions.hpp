@@ -15,7 +15,7 @@ inline constexpr std::size_t types_max = 64;
 // The result of the module's `init`.
 struct Instance {
   const shoal_host& host;
-  Object log;         // a capsule whose context is `host`, until `deinit`
+  Object capsule;     // its context is `host`, until `deinit`
   Object generation;  // a `shoal._host.Generation`
   const shoal_entity_factory* factory = nullptr;
 };
@@ -23,6 +23,7 @@ struct Instance {
 // Returns a table with all functions of the type at `index`, but without its name, versions and messages.
 // Requires: index < types_max.
 shoal_entity_type entity_functions(std::size_t index);
+void add_start_hook(shoal_entity_type& type);
 
 // Writes a call's result, which is `bytes`. If the call has failed, its exception goes to `error`, or to the
 // host's log if that is null. Requires: the GIL.

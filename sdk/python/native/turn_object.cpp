@@ -17,6 +17,17 @@ Struct sized() {
 
 PyObject* get_id(const shoal_turn& turn, PyObject*) { return to_python(turn.entity_id); }
 
+// A worker gets records with any key. For another entity, the id is the record's key or is derived from it.
+PyObject* get_key(const shoal_turn& turn, PyObject* keeps_key) {
+  const shoal_record* record = turn.record;
+  const bool is_of_record = record != nullptr && (keeps_key == Py_True || record->entity_id.data == nullptr);
+  return to_python(is_of_record ? record->key : turn.entity_id);
+}
+
+PyObject* get_origin(const shoal_turn& turn, PyObject*) {
+  return PyLong_FromUnsignedLong(turn.effects->origin(&turn));
+}
+
 PyObject* get_times(const shoal_turn& turn, PyObject*) {
   return Py_BuildValue("lll", turn.now_ns / 1000, turn.event_time_ms,
                        turn.timing == SHOAL_TIMING_TIMED ? turn.watermark_ms : -1);
@@ -52,8 +63,8 @@ PyObject* send_reply(const shoal_turn& turn, PyObject* arguments) {
 PyObject* emit_record(const shoal_turn& turn, PyObject* arguments) {
   auto emit = sized<shoal_emit>();
   PyObject* pairs = nullptr;
-  if (!PyArg_ParseTuple(arguments, "O&O&IO&O!", borrow_bytes, &emit.sink, borrow_bytes, &emit.key,
-                        &emit.codec, borrow_bytes, &emit.value, &PyTuple_Type, &pairs))
+  if (!PyArg_ParseTuple(arguments, "O&O&IO&O!l", borrow_bytes, &emit.sink, borrow_bytes, &emit.key,
+                        &emit.codec, borrow_bytes, &emit.value, &PyTuple_Type, &pairs, &emit.timestamp_ms))
     return nullptr;
   std::vector<shoal_header> headers(static_cast<std::size_t>(PyTuple_Size(pairs)));
   for (shoal_header& header : headers) {
@@ -62,7 +73,6 @@ PyObject* emit_record(const shoal_turn& turn, PyObject* arguments) {
       return nullptr;
   }
   emit.headers = headers.data();
-  emit.timestamp_ms = -1;
   return status_of(turn.effects->emit(&turn, &emit));
 }
 
@@ -70,14 +80,17 @@ PyObject* send_message(const shoal_turn& turn, PyObject* arguments) {
   auto message = sized<shoal_message>();
   shoal_continuation then{};
   std::uint64_t retry_for_ms = 0;
-  if (!PyArg_ParseTuple(arguments, "O&O&O&IO&|(IO&Ik)", borrow_bytes, &message.type, borrow_bytes,
+  std::uint32_t parallelism = 0;
+  if (!PyArg_ParseTuple(arguments, "O&O&O&IO&|(IO&IkI)", borrow_bytes, &message.type, borrow_bytes,
                         &message.message, borrow_bytes, &message.id, &message.codec, borrow_bytes,
                         &message.body, &then.id, borrow_bytes, &then.payload, &message.timeout_ms,
-                        &retry_for_ms))
+                        &retry_for_ms, &parallelism))
     return nullptr;
   if (message.timeout_ms == 0) return status_of(turn.effects->tell(&turn, &message));
-  if (retry_for_ms == 0) return status_of(turn.effects->ask(&turn, &message, &then));
-  return status_of(turn.effects->retrying_ask(&turn, &message, &then, 0, retry_for_ms));
+  if (retry_for_ms != 0)
+    return status_of(turn.effects->retrying_ask(&turn, &message, &then, parallelism, retry_for_ms));
+  if (parallelism != 0) return status_of(turn.effects->ordered_ask(&turn, &message, &then, parallelism));
+  return status_of(turn.effects->ask(&turn, &message, &then));
 }
 
 PyObject* set_reminder(const shoal_turn& turn, PyObject* arguments) {
@@ -139,6 +152,8 @@ PyMethodDef turn_method(const char* name, int flags) {
 Object make_turn_class() {
   static PyMethodDef methods[] = {
       turn_method<get_id>("_id", METH_NOARGS),
+      turn_method<get_key>("_key", METH_O),
+      turn_method<get_origin>("_origin", METH_NOARGS),
       turn_method<get_times>("_times", METH_NOARGS),
       turn_method<get_expects_reply>("_expects_reply", METH_NOARGS),
       turn_method<get_request_id>("_request_id", METH_NOARGS),

@@ -7,8 +7,10 @@ Derive a class from `Entity`, mark its methods with `handler`, and run `shoal pa
 from msgspec import field
 
 from ._context import Context, Record
-from ._entity import Entity, handler, on_reminder, on_reply
+from ._entity import Entity, flow, handler, on_alarm, on_reminder, on_reply, on_start
 from ._errors import AskError, DecodeError, EffectError, Retry
+from ._hooks import on_load, on_unload
+from ._join import Join
 from ._rows import Deque, Map
 from ._versions import Version
 from ._windows import Window, Windows
@@ -20,6 +22,7 @@ __all__ = [
     "Deque",
     "EffectError",
     "Entity",
+    "Join",
     "Map",
     "Record",
     "Retry",
@@ -27,7 +30,12 @@ __all__ = [
     "Window",
     "Windows",
     "field",
+    "flow",
     "handler",
+    "on_alarm",
+    "on_load",
     "on_reminder",
     "on_reply",
+    "on_start",
+    "on_unload",
 ]

@@ -1,13 +1,12 @@
 """Conversions between Python's values and the ABI's bodies, ids and times."""
 
+import math
 import operator
-import typing
-from collections.abc import Iterator
+from collections import deque
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import msgspec
-from msgspec import inspect
 
 from ._turn import BYTES, JSON
 
@@ -19,14 +18,69 @@ DECODE_ERRORS = (msgspec.DecodeError, UnicodeDecodeError, RecursionError)
 Id = str | int | bytes
 
 
-def from_numpy(value: Any) -> Any:
-    """Convert a scalar or an array of NumPy, without importing it. This is msgspec's `enc_hook`."""
+def is_model(cls: object) -> bool:
+    """Whether this is a model or a dataclass of pydantic, which need not be installed."""
+    return isinstance(cls, type) and hasattr(cls, "__pydantic_validator__")
+
+
+def to_plain(value: Any) -> Any:
+    """Return the built-in equivalent of a scalar or time of NumPy or pandas, or else the value itself."""
+    cls = type(value)
+    if cls.__module__ == "numpy" and cls.__name__ != "ndarray" and hasattr(value, "dtype"):
+        # Finer times would become integers.
+        is_time = value.dtype.kind in "mM"
+        return (value.astype(f"{value.dtype.kind}8[us]") if is_time else value).item()
+    if cls.__module__.partition(".")[0] == "pandas":
+        if cls.__name__ in ("NAType", "NaTType"):
+            return None
+        if cls.__name__ == "Timestamp":
+            return value.isoformat() if value.nanosecond else value.to_pydatetime()
+        if cls.__name__ == "Timedelta":
+            return value.to_pytimedelta()
+    return value
+
+
+def _to_sent(value: Any) -> Any:
+    if hasattr(value, "model_dump"):
+        return value.model_dump(mode="json", by_alias=True)
+    return _to_stored(value)
+
+
+def _to_stored(value: Any) -> Any:
+    if hasattr(value, "model_dump"):
+        return value.model_dump(mode="json", by_alias=False, round_trip=True)
+    if isinstance(value, deque):
+        return list(value)
+    if type(plain := to_plain(value)) is not type(value):
+        return plain
     if hasattr(value, "tolist"):
         return value.tolist()
     raise TypeError(f"a {type(value).__name__} cannot be encoded: use dataclasses and built-in types")
 
 
-encode = msgspec.json.Encoder(enc_hook=from_numpy).encode
+# For other programs. JSON has null in the place of NaN and the infinities.
+encode = msgspec.json.Encoder(enc_hook=_to_sent).encode
+# The same for a value that is decoded again: pydantic's fields have their own names, and none is computed.
+encode_stored = msgspec.json.Encoder(enc_hook=_to_stored).encode
+
+
+def to_builtins(value: object) -> Any:
+    """Return the stored form of a value, with its times and the keys of its dictionaries as text."""
+    return msgspec.to_builtins(value, str_keys=True, builtin_types=(bytes,), enc_hook=_to_stored)
+
+
+def encode_exactly(value: object) -> bytes:
+    """Like `encode_stored`, but writes "NaN", "Infinity" and "-Infinity", as the JSON of Protobuf does."""
+
+    def spell(data: Any) -> Any:
+        if type(data) is float and not math.isfinite(data):
+            return "NaN" if math.isnan(data) else "Infinity" if data > 0 else "-Infinity"
+        if isinstance(data, dict):
+            return {key: spell(one) for key, one in data.items()}
+        return list(map(spell, data)) if isinstance(data, list | tuple) else data
+
+    encoded = encode_stored(value)
+    return encode_stored(spell(to_builtins(value))) if b"null" in encoded else encoded
 
 
 def encode_body(value: object) -> tuple[int, bytes | None]:
@@ -51,6 +105,8 @@ def decode_text(text: bytes) -> str:
 
 def to_ms(time: datetime | int) -> int:
     """Return milliseconds since the Unix epoch. A time without a zone is in UTC, as in C++."""
+    if type(time).__module__ == "numpy":
+        time = to_plain(time)
     if isinstance(time, datetime):
         return ((time if time.tzinfo else time.replace(tzinfo=UTC)) - EPOCH) // MS
     return operator.index(time)
@@ -58,61 +114,3 @@ def to_ms(time: datetime | int) -> int:
 
 def from_ms(time_ms: int) -> datetime:
     return EPOCH + time_ms * MS
-
-
-def inner_types(info: inspect.Type) -> list[inspect.Type]:
-    """Return the types of which a type directly consists."""
-    inner = [getattr(info, name, None) for name in ("type", "key_type", "value_type", "item_type")]
-    inner += [*getattr(info, "types", ()), *getattr(info, "item_types", ())]
-    return [*filter(None, inner), *(field.type for field in getattr(info, "fields", ()))]
-
-
-def nested_types(info: inspect.Type) -> Iterator[inspect.Type]:
-    """Yield all types below a type, which may be recursive."""
-    seen, waiting = set(), inner_types(info)
-    while waiting:
-        if id(one := waiting.pop()) not in seen:
-            seen.add(id(one))
-            waiting += inner_types(one)
-            yield one
-
-
-class _Default:
-    """Replaces the class attribute of a dataclass's default, and copies it to each object that reads it.
-
-    msgspec's decoder sets a missing field only if reading it fails, but its encoder ignores class attributes.
-    A decoded value would therefore be stored or sent without its defaults.
-    """
-
-    def __init__(self, field: inspect.Field) -> None:
-        self.field = field
-
-    def __get__(self, instance: object, owner: type | None = None) -> Any:
-        if instance is not None:
-            vars(instance)[self.field.name] = self.field.default
-        return self.field.default
-
-
-def prepare_type(annotation: object, user: str) -> inspect.Type:
-    """Inspect a type for decoding. Raises TypeError if no value of some part of it could be decoded."""
-    info = inspect.type_info(annotation)
-    for one in (info, *nested_types(info)):
-        if isinstance(one, inspect.DataclassType):
-            cls = typing.get_origin(one.cls) or one.cls
-            for field in one.fields:
-                if getattr(cls, field.name, ...) is field.default:
-                    setattr(cls, field.name, _Default(field))
-        elif isinstance(getattr(one, "key_type", None), inspect.BoolType | inspect.TupleType):
-            raise TypeError(f"{user} has a dict whose keys JSON cannot hold: use str, int or a shoal.Map")
-        elif isinstance(one, inspect.CustomType) and one.cls is not object:
-            raise TypeError(
-                f"{user} has the type {one.cls.__name__}, which cannot be decoded: "
-                "use a dataclass, a msgspec.Struct or a built-in type"
-            )
-    return info
-
-
-def is_optional(info: inspect.Type) -> bool:
-    if isinstance(info, inspect.Metadata):
-        return is_optional(info.type)
-    return isinstance(info, inspect.UnionType) and info.includes_none

@@ -1,4 +1,4 @@
-"""The base of Map, Deque and Windows. A collection is a handle on the rows of its thread's current turn."""
+"""The base of all collections, each of which is a handle on the rows of its thread's current turn."""
 
 import threading
 from collections.abc import Iterable, Iterator
@@ -6,8 +6,9 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS
+from ._codec import DECODE_ERRORS, to_builtins
 from ._errors import Status, refused
+from ._round_trip import check_round_trip
 from ._row_keys import KeyCodec, decode_parts
 from ._stored import RowCodec, Unknown, split_unknown
 from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, Row, Turn
@@ -23,14 +24,17 @@ _thread = threading.local()
 class TurnRows:
     """A turn's access to its rows. On success, it writes back the values that were changed in place."""
 
-    __slots__ = ("closed", "turn", "values")
+    __slots__ = ("bytes", "closed", "inputs", "steps", "turn", "values")
 
     def __init__(self, turn: Turn) -> None:
         self.turn = turn
         # By key: the collection, the object that the handler has, its last encoding and its unknown fields.
         self.values: dict[bytes, tuple[Collection, Any, bytes, Unknown]] = {}
-        # The names of the Windows that this alarm has visited.
+        # The names of the operators that this alarm has visited, and the work that they have done.
         self.closed: list[str] = []
+        self.steps = self.bytes = 0
+        # What each Windows has done with the turn's input, until that has been reported.
+        self.inputs: dict[Any, Any] = {}
 
     def __enter__(self) -> None:
         _thread.rows = self
@@ -39,10 +43,7 @@ class TurnRows:
         _thread.rows = None
         if failure is None:
             for key, (collection, value, before, unknown) in self.values.items():
-                if collection._codec.check_attributes:
-                    collection._codec.check_attributes(value)
-                if (after := collection._codec.encode(value)) != before:
-                    collection._store(self.turn, key, value, after, unknown)
+                collection._write_back(self.turn, key, value, before, unknown)
 
 
 def current_rows() -> TurnRows:
@@ -56,6 +57,8 @@ class Collection:
     """Keys are whole row keys, which begin with `_prefix`."""
 
     _kind: str
+    # The stored shapes of the key's parts, if they are not those of its classes.
+    _key_shapes: list[dict[str, Any]] | None = None
 
     def __init__(
         self, key: object, value: object, name: str | None, older: Iterable[Version[Any, Any]]
@@ -122,19 +125,29 @@ class Collection:
         former = rows.values.get(key)
         # Assigning the object that was read is an update, which keeps its unknown fields.
         unknown = former[3] if former and former[1] is value else {}
-        encoded = self._codec.encode(value)
-        self._store(rows.turn, key, value, encoded, unknown)
+        encoded = self._store(rows.turn, key, value, unknown)
         if former or type(value) not in IMMUTABLE:
             rows.values[key] = self, value, encoded, unknown
 
-    def _store(self, turn: Turn, key: bytes, value: object, encoded: bytes, unknown: Unknown) -> None:
+    def _write_back(self, turn: Turn, key: bytes, value: object, before: bytes, unknown: Unknown) -> None:
         try:
-            stored = self._codec.checked(value, encoded, unknown)
-        except DECODE_ERRORS as error:
+            if msgspec.msgpack.encode(data := to_builtins(value)) == before:
+                # A part may have been replaced by an equal one of another class.
+                return check_round_trip(value, self._codec.convert(data))
+        except (*DECODE_ERRORS, TypeError):
+            pass  # `_store` reports it
+        self._store(turn, key, value, unknown)
+
+    def _store(self, turn: Turn, key: bytes, value: object, unknown: Unknown) -> bytes:
+        """Write a row, and return its plain encoding."""
+        try:
+            stored = self._codec.to_row(encoded := self._codec.checked(value), unknown)
+        except (*DECODE_ERRORS, TypeError, OverflowError) as error:
             raise TypeError(f"{self._label(key)} cannot be stored: {error}") from error.__cause__
         if status := turn._row_put(key, stored):
             reason = "its key exceeds 1,024 bytes, or the turn exceeds journal.turn_size_max"
             raise refused(status, f"write {self._label(key)}", too_large=reason)
+        return encoded
 
     def _erase(self, key: bytes) -> bool:
         rows = current_rows()
@@ -161,4 +174,4 @@ class Collection:
         except DECODE_ERRORS:
             unknown = {}  # an undecodable row is replaced entirely
         value = self._codec.decode_whole(msgspec.msgpack.encode(msgspec.json.decode(json)))
-        self._store(current_rows().turn, key, value, self._codec.encode(value), unknown)
+        self._store(current_rows().turn, key, value, unknown)

@@ -3,14 +3,14 @@
 from collections.abc import Callable, Mapping
 from datetime import datetime, timedelta
 from types import EllipsisType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar, Unpack, overload
 
 import msgspec
 
-from ._codec import EPOCH, MS, Id, decode_text, encode_body, encode_id, from_ms
+from ._codec import EPOCH, MS, Id, decode_text, encode_body, encode_id, from_ms, to_ms
 from ._errors import EffectError, refused
-from ._method import Method
-from ._turn import Ask, Turn
+from ._method import Method, encode_message
+from ._turn import Ask, Headers, Turn
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -19,7 +19,28 @@ if TYPE_CHECKING:
 else:
     Settings = TypeVar("Settings")
 
+B = TypeVar("B")  # a message's body
+R = TypeVar("R")  # its reply
+D = TypeVar("D")  # a continuation's data
+
 Address = Callable[..., object] | str
+
+
+class AskOptions(TypedDict, total=False):
+    timeout: timedelta
+    retry_for: timedelta
+    parallelism: int
+
+
+class Schedule(TypedDict, total=False):
+    after: timedelta | None
+    every: timedelta | None
+    name: str | None
+
+
+def encode_for(to: Address, body: object) -> tuple[int, bytes | None]:
+    """Encode a message's body. Another module gets plain JSON, since it may not be written in Python."""
+    return encode_body(body) if isinstance(to, str) else encode_message(getattr(to, "_format", "json"), body)
 
 
 def split_address(to: Address) -> tuple[str, str]:
@@ -102,10 +123,23 @@ class Context(Turn, Generic[Settings]):
         *,
         key: Id | EllipsisType | None = ...,
         headers: Mapping[str, str | bytes | None] | None = None,
+        timestamp: datetime | int | None = None,
     ) -> None:
-        """Produce a record to a sink. `key` defaults to the entity's id; None is a null key or value."""
-        raw_key = self._id() if key is ... else None if key is None else encode_id(key)
-        if status := self._emit(sink, raw_key, *encode_body(value), (*headers.items(),) if headers else ()):
+        """Produce a record to a sink. None is a null key or value.
+
+        `key` defaults to the entity's id, but in a worker to the key of the turn's record, if any.
+        `timestamp` (an int is Unix ms) defaults to the turn's event time.
+        """
+        raw_key = self._key(False) if key is ... else None if key is None else encode_id(key)
+        time_ms = -1 if timestamp is None else to_ms(timestamp)
+        if timestamp is not None and time_ms < 0:
+            raise ValueError("a record's timestamp cannot be before 1970")
+        self._produce(sink, raw_key, *encode_body(value), (*headers.items(),) if headers else (), time_ms)
+
+    def _produce(
+        self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers, time_ms: int
+    ) -> None:
+        if status := self._emit(sink, key, codec, body, pairs, time_ms):
             raise refused(
                 status,
                 "emit",
@@ -114,6 +148,12 @@ class Context(Turn, Generic[Settings]):
                 invalid_argument=f"the format of the sink '{sink}' cannot convert the record",
             )
 
+    @overload
+    def tell(self, to: Callable[[Any, Any], object], id: Id) -> None: ...
+    @overload
+    def tell(self, to: Callable[[Any, Any, B], object], id: Id, body: B) -> None: ...
+    @overload
+    def tell(self, to: str, id: Id, body: object = None) -> None: ...
     def tell(self, to: Address, id: Id, body: object = None) -> None:
         """Send a message to the entity `id`. Between durable types, it takes effect once and in order.
 
@@ -121,6 +161,57 @@ class Context(Turn, Generic[Settings]):
         """
         self._message(to, id, body)
 
+    @overload
+    def ask(
+        self,
+        to: Callable[[Any, Any], R],
+        id: Id,
+        *,
+        then: Callable[[Any, R], object],
+        **options: Unpack[AskOptions],
+    ) -> None: ...
+    @overload
+    def ask(
+        self,
+        to: Callable[[Any, Any], R],
+        id: Id,
+        *,
+        then: Callable[[Any, R, D], object],
+        data: D,
+        **options: Unpack[AskOptions],
+    ) -> None: ...
+    @overload
+    def ask(
+        self,
+        to: Callable[[Any, Any, B], R],
+        id: Id,
+        body: B,
+        *,
+        then: Callable[[Any, R], object],
+        **options: Unpack[AskOptions],
+    ) -> None: ...
+    @overload
+    def ask(
+        self,
+        to: Callable[[Any, Any, B], R],
+        id: Id,
+        body: B,
+        *,
+        then: Callable[[Any, R, D], object],
+        data: D,
+        **options: Unpack[AskOptions],
+    ) -> None: ...
+    @overload
+    def ask(
+        self,
+        to: str,
+        id: Id,
+        body: object = None,
+        *,
+        then: Callable[..., object],
+        data: object = None,
+        **options: Unpack[AskOptions],
+    ) -> None: ...
     def ask(
         self,
         to: Address,
@@ -131,17 +222,29 @@ class Context(Turn, Generic[Settings]):
         data: object = None,
         timeout: timedelta = timedelta(minutes=1),
         retry_for: timedelta = timedelta(0),
+        parallelism: int = 0,
     ) -> None:
         """Send a request as in `tell`. A later turn calls `then`, an `on_reply` method, exactly once.
 
         It gets the reply and `data`, which may take 64 KiB. Other messages may be handled meanwhile. With
         `retry_for`, the host repeats a durable entity's ask for that long, and `timeout` is per attempt.
+
+        With a `parallelism` of 1 to 16,384, replies run in the order of their asks, each with its turn's
+        record. While that many asks are outstanding, the entity's next records wait in Kafka.
         """
+        if not 0 <= parallelism <= 16_384:
+            raise ValueError("`parallelism` must be at most 16,384")
         if not (MS <= timeout <= timedelta(days=1) and timedelta(0) <= retry_for <= timedelta(days=7)):
             raise ValueError("`timeout` must be between 1 ms and a day, and `retry_for` at most 7 days")
         method = self._continuation(then, "on_reply")
-        self._message(to, id, body, (method.number, method.payload(data), timeout // MS, retry_for // MS))
+        self._message(
+            to, id, body, (method.number, method.payload(data), timeout // MS, retry_for // MS, parallelism)
+        )
 
+    @overload
+    def remind(self, then: Callable[[Any], object], **schedule: Unpack[Schedule]) -> None: ...
+    @overload
+    def remind(self, then: Callable[[Any, D], object], *, data: D, **schedule: Unpack[Schedule]) -> None: ...
     def remind(
         self,
         then: Callable[..., object],
@@ -171,6 +274,21 @@ class Context(Turn, Generic[Settings]):
         if status := self._cancel_reminder(name):
             raise refused(status, "cancel a reminder")
 
+    def set_alarm(self, time: datetime | int) -> None:
+        """Schedule the `on_alarm` method for when the watermark passes `time` (an int is Unix ms).
+
+        An entity has one alarm, which keeps the earlier time, and is cleared when it fires. If the watermark
+        has passed a time that is not before the turn's own, the input is late.
+        """
+        if status := self._set_alarm(to_ms(time)):
+            raise refused(
+                status,
+                "set an alarm",
+                unsupported="the turn is not timed: set `time` in the type's sources, or its `upstream`",
+                invalid_argument="the time is before ctx.event_time, or no method has @shoal.on_alarm",
+                wrong_phase="only a @shoal.handler or an alarm's turn can",
+            )
+
     def reject(self, reason: str) -> None:
         """Make this turn's message a dead letter. The turn's changes and effects are kept."""
         if status := self._dead_letter(reason):
@@ -189,7 +307,7 @@ class Context(Turn, Generic[Settings]):
 
     def _message(self, to: Address, id: Id, body: object, *ask: Ask) -> None:
         type_name, message = split_address(to)
-        if status := self._send(type_name, message, encode_id(id), *encode_body(body), *ask):
+        if status := self._send(type_name, message, encode_id(id), *encode_for(to, body), *ask):
             raise refused(
                 status,
                 f"send {type_name}.{message}",

@@ -3,11 +3,15 @@
 import functools
 import inspect
 import re
+import typing
 from collections.abc import Callable, Sequence
 from typing import Any, ClassVar, TypeVar, overload
 
 import msgspec
 
+from ._codec import encode_body
+from ._context import Context
+from ._method import Format
 from ._versions import Version
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -16,16 +20,23 @@ F = TypeVar("F", bound=Callable[..., object])
 @overload
 def handler(method: F, /) -> F: ...
 @overload
-def handler(*, name: str) -> Callable[[F], F]: ...
-def handler(method: F | None = None, /, *, name: str | None = None) -> F | Callable[[F], F]:
+def handler(*, name: str | None = None, format: Format = "json") -> Callable[[F], F]: ...
+def handler(
+    method: F | None = None, /, *, name: str | None = None, format: Format = "json"
+) -> F | Callable[[F], F]:
     """Mark a method `(self, ctx[, body])` as the handler of the message with its name, or with `name`.
 
     The body is decoded from JSON into its annotation. `bytes` gets it undecoded, and `Body | None` also
     accepts a Kafka tombstone. A result other than None is the reply, if the message is an ask.
+
+    With the `format` "msgpack", the body is MessagePack, and with "text" a `str` in UTF-8. A function gets
+    the bytes and returns the body; if it raises, the message is undecodable.
     """
+    if not callable(format) and format not in ("json", "msgpack", "text"):
+        raise ValueError('`format` must be "json", "msgpack", "text" or a function')
 
     def mark(method: F) -> F:
-        vars(method).update(_role="handler", _message=name or method.__name__)
+        vars(method).update(_role="handler", _message=name or method.__name__, _format=format)
         return method
 
     return mark(method) if method else mark
@@ -45,6 +56,60 @@ def on_reminder(method: F) -> F:
     """Mark a method `(self, ctx[, data])` for `Context.remind`. Stored reminders refer to it by its name."""
     vars(method)["_role"] = "on_reminder"
     return method
+
+
+def on_alarm(method: F) -> F:
+    """Mark the method `(self, ctx)` that runs when the watermark passes the time of `Context.set_alarm`.
+
+    It also runs for the alarms of the entity's windows and joins, before these give their results.
+    """
+    vars(method)["_role"] = "on_alarm"
+    return method
+
+
+def on_start(method: F) -> F:
+    """Mark the method `(self, ctx)` with which a worker starts by itself, for example to set a reminder.
+
+    It runs whenever the entity has been activated, so also after a restart, a move or a release. An entity
+    that is not a worker is activated by a message, which it handles first.
+    """
+    vars(method)["_role"] = "on_start"
+    return method
+
+
+def flow(*, to: str, format: Format = "json") -> Callable[[F], F]:
+    """Make a stateless function of one record's value an entity type with one message, both named like it.
+
+    Its result goes to the sink `to`, with the record's key, unless it is None. A generator yields any number
+    of results. `format` is as for `handler`. The function itself can still be called.
+    """
+
+    def mark(function: F) -> F:
+        vars(function).update(_role="flow", _sink=to, _format=format, _address=(function.__name__,) * 2)
+        return function
+
+    return mark
+
+
+def flow_class(function: Any) -> type["Entity"]:
+    parameters = list(inspect.signature(function).parameters)
+    if len(parameters) != 1 or inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
+        raise TypeError(f"the flow {function.__name__} must have one parameter, and cannot be async")
+    sink, is_generator = function._sink, inspect.isgeneratorfunction(function)
+
+    def run(self: Entity, ctx: Context, body: Any) -> None:
+        for result in function(body) if is_generator else (function(body),):
+            if result is not None:
+                ctx._produce(sink, ctx._key(True), *encode_body(result), (), -1)
+
+    hint = typing.get_type_hints(function, include_extras=True).get(parameters[0], Any)
+    run.__annotations__ = {"body": hint, "return": None}
+    vars(run)["_flow"] = function
+    method = handler(name=function.__name__, format=function._format)(run)
+    return typing.cast(
+        type[Entity],
+        EntityMeta(function.__name__, (Entity,), {"run": method}, name=function.__name__, emits=[sink]),
+    )
 
 
 def members(cls: type) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import inspect
 import re
 import typing
 from collections.abc import Callable, Iterator
@@ -10,21 +11,21 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS, decode_text, encode, encode_body, encode_id, prepare_type, to_ms
+from ._codec import DECODE_ERRORS, decode_text, encode_body, encode_exactly, encode_id, encode_stored, to_ms
 from ._collection import Collection, TurnRows
-from ._entity import Entity, marked, members
+from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
 from ._method import Method, Parameter
-from ._round_trip import check_round_trip
+from ._operator import Operator, report_inputs
 from ._row_keys import decode_parts
 from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
-from ._turn import BYTES, JSON, Turn
-from ._windows import Windows
+from ._turn import JSON, Turn
+from ._types import Converter
 
 # Takes the turn, the state or None for a new entity, and the input. Returns the new state.
 TurnFunction = Callable[[Turn, bytes | None, Any], bytes]
 # Indexes into `EntityType.turns`.
-REPLY_TURN, REMINDER_TURN, ALARM_TURN, SET_ROW_TURN, FIRST_MESSAGE_TURN = range(5)
+REPLY_TURN, REMINDER_TURN, ALARM_TURN, START_TURN, SET_ROW_TURN, FIRST_MESSAGE_TURN = range(6)
 # The ABI's flags of types and messages.
 ROWS, JUDGES_LATENESS = 1, 2
 ACCEPTS_NULL, NAMES_ENTITY, HAS_TIME = 1, 2, 4
@@ -33,20 +34,29 @@ NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.-]{0,63}")
 
 
 def entity_types(module: ModuleType) -> list["EntityType"]:
-    """Return the types of the public entity classes with handlers that a module defines or imports."""
+    """Return the flows and public entity classes with handlers that a module defines or imports."""
     classes = [one for one in vars(module).values() if isinstance(one, type) and issubclass(one, Entity)]
-    public = [one for one in classes if not one.__name__.startswith("_") and marked(one, "handler")]
+    public = [
+        one
+        for one in classes
+        if one.__name__[0] != "_" and (marked(one, "handler") or marked(one, "on_start"))
+    ]
+    functions = dict.fromkeys(filter(inspect.isfunction, vars(module).values()))
+    public += [flow_class(one) for one in functions if vars(one).get("_role") == "flow"]
     if not public:
-        raise TypeError(f"{module.__name__} has no subclass of shoal.Entity with a @shoal.handler")
+        raise TypeError(
+            f"{module.__name__} has no subclass of shoal.Entity with a @shoal.handler, and no @shoal.flow"
+        )
     return [EntityType(cls) for cls in dict.fromkeys(public)]
 
 
 def decode_settings(json: bytes, annotation: Any, table: str) -> Any:
     data = msgspec.json.decode(json)
     with undecodable(f"{table}: "):
-        for path in split_unknown(prepare_type(annotation, "a setting"), data):
+        converter = Converter(annotation, "a setting")
+        for path in split_unknown(converter.info, data):
             raise ValueError(f"there is no setting '{'.'.join(path)}'")
-        return msgspec.convert(data, annotation, str_keys=True)
+        return converter.from_builtins(data)
 
 
 @contextlib.contextmanager
@@ -64,10 +74,10 @@ class EntityType:
         self._check_members()
         self.codec = StateCodec(cls, cls.__older__)
         try:
-            self.codec.check(self.initial_state())
-        except DECODE_ERRORS as error:
+            self.codec.checked(cls())
+        except (*DECODE_ERRORS, TypeError) as error:
             raise _unloadable(f"the defaults of {cls.__name__}", error) from None
-        handlers = marked(cls, "handler").values()
+        handlers = [*marked(cls, "handler").values()] or [_wake]  # the ABI demands a message
         collections = [one for one in members(cls).values() if isinstance(one, Collection)]
         for names in ([one._message for one in handlers], [one._name for one in collections]):
             for name in names:
@@ -76,11 +86,16 @@ class EntityType:
         self.messages: dict[str, Method] = {one._message: Method(one, "handler") for one in handlers}
         self._bodies = [(name, method.optional) for name, method in self.messages.items()]
         self.collections = {one._name: one for one in collections}
-        self.windows = [one for one in collections if isinstance(one, Windows)]
-        for windows in self.windows:
-            if not windows._callback:
-                raise TypeError(f"{cls.__name__} needs a method with @{windows._name}.closed")
-            Method(getattr(cls, windows._callback), "closed")
+        self.operators = [one for one in collections if isinstance(one, Operator)]
+        for operator in self.operators:
+            if operator._required not in operator._callbacks:
+                raise TypeError(f"{cls.__name__} needs a method with @{operator._name}.{operator._required}")
+            for role, name in operator._callbacks.items():
+                Method(getattr(cls, name), role)
+        self.hooks = {
+            role: [Method(one, role) for one in marked(cls, role).values()]
+            for role in ("on_alarm", "on_start")
+        }
         self.continuations = {
             (role, function.__name__): Method(function, role)
             for role in ("on_reply", "on_reminder")
@@ -90,7 +105,8 @@ class EntityType:
         self.turns = (
             self._turn(self._on_reply, f"an @on_reply method of {cls.__name__}"),
             self._turn(self._on_reminder, f"an @on_reminder method of {cls.__name__}"),
-            self._turn(self._on_alarm, f"a closed window of {cls.__name__}"),
+            self._turn(self._on_alarm, f"an alarm, a window or a join of {cls.__name__}"),
+            self._turn(self._on_start, f"the @on_start method of {cls.__name__}"),
             self._set_row,
             *(self._handler_turn(method) for method in self.messages.values()),
         )
@@ -105,9 +121,14 @@ class EntityType:
                 flags |= NAMES_ENTITY * body.has_method("entity_id") | HAS_TIME * body.has_method(
                     "event_time"
                 )
-            messages.append((name, flags, BYTES if body and body.is_raw else JSON))
+            messages.append((name, flags, body.codec if body else JSON))
         roles = {role for role, _ in self.continuations}
-        hooks = "on_reply" in roles, "on_reminder" in roles, bool(self.windows)
+        hooks = (
+            "on_reply" in roles,
+            "on_reminder" in roles,
+            bool(self.operators or self.hooks["on_alarm"]),
+            bool(self.hooks["on_start"]),
+        )
         flags = JUDGES_LATENESS | ROWS * bool(self.collections)
         versions = self.codec.versions.current, min(self.codec.versions.revertible, default=0)
         return self.name, bool(self.cls.__blocking__), flags, *hooks, *versions, messages
@@ -118,7 +139,7 @@ class EntityType:
         return type("Context", (base,), body)
 
     def initial_state(self) -> bytes:
-        return encode(self.cls())
+        return encode_exactly(self.cls())
 
     def load(self, version: int, stored: bytes) -> bytes:
         try:
@@ -153,7 +174,7 @@ class EntityType:
             preserved = self.codec.unknown_in(former or b"{}")
             given = self.codec.unknown_in(json)
             refuse_unknown({path: None for path in given if path not in preserved})
-            return self.codec.preserve(encode(self.codec.decode(json)), preserved | given)
+            return self.codec.preserve(encode_exactly(self.codec.decode(json)), preserved | given)
 
     def describe_row(self, key: bytes, value: bytes | None) -> bytes:
         name, _, rest = key.partition(b"\0")
@@ -165,7 +186,7 @@ class EntityType:
             shown["value"] = self._collection(name)._codec.decode(value or b"")[0]
         except (*DECODE_ERRORS, ValueError) as error:
             shown["error"] = str(error)
-        return encode(shown)
+        return encode_exactly(shown)
 
     def parse_row_key(self, name: bytes, json: bytes) -> bytes:
         with undecodable():
@@ -217,13 +238,13 @@ class EntityType:
     def _handler_turn(self, method: Method) -> TurnFunction:
         function = method.function
         if method.optional:
-            return self._turn(function, method.place, method.optional)
-        return self._turn(lambda entity, turn, _: function(entity, turn), method.place)
+            return self._turn(function, method, method.optional)
+        return self._turn(lambda entity, turn, _: function(entity, turn), method)
 
-    def _turn(self, function: Any, place: str, body: Parameter | None = None) -> TurnFunction:
+    def _turn(self, function: Any, origin: Method | str, body: Parameter | None = None) -> TurnFunction:
         """Return the hot path, in which every call of a Python function is measurable."""
-        cls, codec, decode, check = self.cls, self.codec, self.codec.decode, self.codec.check
-        run = _with_rows(function) if self.collections else function
+        codec, decode, plain_classes = self.codec, self.codec.decode_finite, self.codec.plain_classes()
+        run, astuple = _with_rows(function) if self.collections else function, msgspec.structs.astuple
 
         def run_turn(turn: Turn, state: bytes | None, input: Any) -> bytes:
             if body is not None:
@@ -231,21 +252,23 @@ class EntityType:
                     input = body.decode_strictly(input) if input else body.decode(input)
                 except DECODE_ERRORS:
                     input = _decode_message(function._message, body, input)
-            entity = cls() if state is None else decode(state)
+            # A new entity is decoded too, so that it shares no default with another.
+            state = state or self.initial_state()
+            try:
+                entity = decode(state)
+            except msgspec.ValidationError:
+                entity = codec.decode(state)
             reply = run(entity, turn, input)
             if reply is not None and turn._expects_reply() and (status := turn._reply(*encode_body(reply))):
-                raise refused(status, f"send the reply of {place}", too_large="it exceeds 1 MiB")
+                raise refused(status, f"send the reply of {_place(origin)}", too_large="it exceeds 1 MiB")
             try:
-                # msgspec encodes whatever a field holds, so only decoding shows that it has the wrong type.
-                if (after := encode(entity)) != state:
-                    check_round_trip(entity, check(after))
-                if codec.check_attributes:
-                    codec.check_attributes(entity)
+                # msgspec encodes whatever a field holds, so in general only decoding shows what comes back.
+                is_plain = plain_classes is not None and (*map(type, astuple(entity)),) == plain_classes
+                if not is_plain or (after := encode_stored(entity)).find(b"null") >= 0:
+                    after = codec.checked(entity)
             except (*DECODE_ERRORS, TypeError, ValueError) as error:
-                raise _unloadable(place, error) from None
-            if state is not None and state[0] == PRESERVED:
-                return codec.preserve(after, codec.unknown_in(state))
-            return after
+                raise _unloadable(_place(origin, error), error) from None
+            return codec.preserve(after, codec.unknown_in(state)) if state[0] == PRESERVED else after
 
         return run_turn
 
@@ -278,8 +301,20 @@ class EntityType:
         method.resume(payload, entity, turn)
 
     def _on_alarm(self, entity: Entity, turn: Turn, _: None) -> None:
-        for windows in self.windows:
-            windows._close_due(entity, turn)
+        for method in self.hooks["on_alarm"]:
+            method.function(entity, turn)
+        for operator in self.operators:
+            report_inputs(entity)
+            operator._run_due(entity)
+
+    def _on_start(self, entity: Entity, turn: Turn, _: None) -> None:
+        for method in self.hooks["on_start"]:
+            method.function(entity, turn)
+
+
+@handler(name="wake")
+def _wake(self: Entity, ctx: Turn) -> None:
+    pass
 
 
 def _decode_message(name: str, parameter: Parameter, body: bytes | None) -> Any:
@@ -292,11 +327,17 @@ def _decode_message(name: str, parameter: Parameter, body: bytes | None) -> Any:
 def _with_rows(function: Any) -> Callable[[Entity, Turn, object], object]:
     def run(entity: Entity, turn: Turn, input: object) -> object:
         with TurnRows(turn):
-            return function(entity, turn, input)
+            reply = function(entity, turn, input)
+            report_inputs(entity)
+            return reply
 
     return run
 
 
+def _place(origin: Method | str, error: object = "") -> str:
+    field = re.search(r"`\$\.(\w+)", str(error))
+    return origin if isinstance(origin, str) else origin.place_of(field[1] if field else "")
+
+
 def _unloadable(origin: str, error: Exception) -> TypeError:
-    hint = " (JSON has null for NaN and infinity)" if "`float`, got `null`" in str(error) else ""
-    return TypeError(f"the state from {origin} could not be loaded again: {error}{hint}")
+    return TypeError(f"the state from {origin} could not be loaded again: {error}")

@@ -10,6 +10,8 @@ class Manifest(msgspec.Struct):
     vendored: list[str]
     # The distributions that a host must have, with their version specifiers (PEP 440).
     requires: dict[str, str]
+    # False for a bundle of 0.2.0, which may store values that come back with another class.
+    is_strict: bool = False
 
     def check_environment(self) -> None:
         for name, wanted in self.requires.items():

@@ -1,7 +1,9 @@
 """A marked method of an entity type, with the decoders of its parameters."""
 
+import dis
 import functools
 import inspect
+import json
 import operator
 import os
 import types
@@ -11,15 +13,27 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS, encode, prepare_type
+from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
 from ._errors import AskError
+from ._round_trip import check_round_trip
+from ._turn import BYTES, JSON, MSGPACK
+from ._types import Converter
+
+Format = typing.Literal["json", "msgpack", "text"] | Callable[[bytes], object]
 
 # The parameters after `ctx`, and how many of them are required.
 SIGNATURES = {
     "handler": (["body"], 0),
     "on_reply": (["reply", "data"], 1),
     "on_reminder": (["data"], 0),
+    "on_alarm": ([], 0),
+    "on_start": ([], 0),
     "closed": (["window", "value"], 2),
+    "changed": (["window", "value"], 2),
+    "replaced": (["window"], 1),
+    "matched": (["left", "right"], 2),
+    "only_left": (["item"], 1),
+    "only_right": (["item"], 1),
 }
 
 
@@ -33,17 +47,41 @@ def crc32c(name: str) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def _whole_number(text: str) -> int | msgspec.Raw:
+def _number(text: str, otherwise: Callable[[str], object]) -> object:
+    # Producers such as pandas write the integer 5 as 5.0, which C++ accepts but msgspec does not.
     digits, _, fraction = text.partition(".")
-    return int(digits) if set(fraction) == {"0"} and len(digits) <= 20 else msgspec.Raw(text)
+    return int(digits) if set(fraction) == {"0"} and len(digits) <= 20 else otherwise(text)
 
 
-# Producers such as pandas write the integer 5 as 5.0, which C++ accepts but msgspec does not.
+_whole_number = functools.partial(_number, otherwise=msgspec.Raw)
 _decode_whole_numbers = msgspec.json.Decoder(float_hook=_whole_number).decode
 
 
+def _call_decoder(function: Callable[[bytes], object], body: bytes) -> Any:
+    try:
+        return function(body)
+    except Exception as error:
+        raise msgspec.DecodeError(f"{type(error).__name__}: {error}") from error
+
+
+def encode_message(format: Format, body: object) -> tuple[int, bytes | None]:
+    """Encode the body for a handler with this format."""
+    if format == "msgpack" and body is not None:
+        return MSGPACK, body if isinstance(body, bytes) else msgspec.msgpack.encode(to_builtins(body))
+    if isinstance(body, bytes):
+        return BYTES, body
+    if format == "json":
+        return JSON, None if body is None else encode_exactly(body)
+    if format == "text" and isinstance(body, str):
+        return BYTES, body.encode()
+    if body is None:
+        return MSGPACK if format == "msgpack" else BYTES, None
+    raise TypeError(f"the handler's format needs bytes or, if it is text, a str, not a {type(body).__name__}")
+
+
 class Parameter:
-    def __init__(self, hint: Any, user: str, default: object, *, may_be_raw: bool) -> None:
+    def __init__(self, hint: Any, user: str, default: object, format: Format | None) -> None:
+        """`format` is None for a continuation's data, which is always JSON."""
         self.default = default
         is_union = typing.get_origin(hint) in (typing.Union, types.UnionType)
         options = typing.get_args(hint) if is_union else (hint,)
@@ -52,24 +90,43 @@ class Parameter:
         self.annotation = functools.reduce(operator.or_, [one for one in options if one is not AskError])
         self.classes = [one for one in options if one not in (AskError, types.NoneType)]
         self.may_be_none = self.accepts_none or self.annotation is Any
-        self.is_raw = may_be_raw and self.classes == [bytes]
-        self.info = prepare_type(self.annotation, user)
-        self.decode_strictly: Callable[[bytes], Any] = (
-            bytes if self.is_raw else msgspec.json.Decoder(self.annotation).decode
-        )
+        # It takes a body that is not empty.
+        self.decode_strictly: Callable[[bytes], Any]
+        if callable(format) or format == "text" or (format == "json" and self.classes == [bytes]):
+            self.codec = BYTES
+            function = format if callable(format) else bytes.decode if format == "text" else bytes
+            self.decode_strictly = functools.partial(_call_decoder, function)
+            return
+        self.converter = converter = Converter(self.annotation, user)
+        self.codec, self.decode_strictly = JSON, converter.from_json
+        if format == "msgpack":
+            self.codec = MSGPACK
+            self.decode_strictly = lambda body: converter.from_builtins(msgspec.msgpack.decode(body))
 
     def decode(self, body: bytes | None) -> Any:
-        if body or (self.is_raw and body is not None):
-            try:
-                return self.decode_strictly(body)
-            except msgspec.ValidationError:
-                return self.decode_strictly(encode(_decode_whole_numbers(body)))
+        if body and self.codec == JSON:
+            return self._decode_json(body)
+        if body or (self.codec == BYTES and body is not None):
+            return self.decode_strictly(body)
         if self.may_be_none:
             return None
         if self.default is not inspect.Parameter.empty:
             return self.default
         # A message without required fields may omit its body.
-        return b"" if self.is_raw else self.decode_strictly(b"{}")
+        return self.decode_strictly(b"") if self.codec == BYTES else self.converter.from_builtins({})
+
+    def _decode_json(self, body: bytes) -> Any:
+        try:
+            return self.converter.from_exact_json(body)
+        except msgspec.DecodeError as error:
+            if b"NaN" not in body and b"Infinity" not in body:
+                return self.converter.from_json(encode(_decode_whole_numbers(body)))
+            try:
+                # `json.dumps` writes these as bare words.
+                data = json.loads(body, parse_float=functools.partial(_number, otherwise=float))
+            except ValueError:
+                raise error from None
+        return self.converter.from_builtins(data)
 
     def has_method(self, name: str) -> bool:
         return bool(self.classes) and all(inspect.isfunction(getattr(one, name, 0)) for one in self.classes)
@@ -81,7 +138,9 @@ class Method:
         self.name: str = function.__name__
         self.number = crc32c(self.name)
         code = inspect.unwrap(function).__code__
-        self.place = f"{function.__qualname__} ({os.path.basename(code.co_filename)}:{code.co_firstlineno})"
+        # A flow's handler calls the user's function.
+        self._source = inspect.unwrap(getattr(function, "_flow", function))
+        self.place = self.place_of("")
         if code.co_flags & (inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR):
             raise TypeError(
                 f"{self.place} is async or a generator, but a turn cannot be suspended: "
@@ -94,15 +153,27 @@ class Method:
             raise TypeError(f"{self.place} must have the parameters (self, ctx, {', '.join(allowed)})")
         hints = typing.get_type_hints(function, include_extras=True)
         self.parameters = []
-        for one, use in zip(given[2:], allowed, strict=False):
+        # An operator passes objects to its methods.
+        for one, use in zip(given[2:], allowed if role.startswith(("handler", "on_")) else (), strict=False):
             hint, user = hints.get(one.name, Any), f"`{one.name}` of {self.place}"
-            self.parameters.append(Parameter(hint, user, one.default, may_be_raw=use != "data"))
+            format: Any = None if use == "data" else getattr(function, "_format", "json")
+            self.parameters.append(Parameter(hint, user, one.default, format))
         self.optional = self.parameters[-1] if len(self.parameters) > required else None
         self.result = hints.get("return", Any)
         try:
-            prepare_type(self.result, "the reply")
+            Converter(self.result, "the reply")
         except TypeError:
             self.result = Any  # it may still be encodable, like a union of dataclasses
+
+    def place_of(self, field: str) -> str:
+        """Name the method, with the line that last assigns or uses this field, or else its first line."""
+        code = self._source.__code__
+        uses = [
+            one for one in dis.get_instructions(code) if one.argval == field and one.opname.endswith("_ATTR")
+        ]
+        uses.sort(key=lambda one: one.opname == "STORE_ATTR")
+        line = uses[-1].positions.lineno if uses and uses[-1].positions else code.co_firstlineno
+        return f"{self._source.__qualname__} ({os.path.basename(code.co_filename)}:{line})"
 
     def payload(self, data: object) -> bytes:
         """Encode a continuation's data. Raises TypeError now if the later turn could not decode it."""
@@ -110,9 +181,11 @@ class Method:
             if data is not None:
                 raise TypeError(f"{self.place} has no parameter for `data`")
             return b""
-        payload = b"" if data is None else encode(data)
+        payload = b"" if data is None else encode_exactly(data)
         try:
-            self.optional.decode(payload)
+            decoded = self.optional.decode(payload)
+            if data is not None:
+                check_round_trip(data, decoded)
         except DECODE_ERRORS as error:
             raise TypeError(f"`data` does not match {self.place}: {error}") from None
         return payload

@@ -1,73 +1,157 @@
-"""Finds the mistakes in a value that encoding and decoding would hide, by dropping or converting a part."""
+"""Verifies that a stored value comes back as it went in: equal in every part, and with the same classes.
+
+There are two exceptions, which keep the value: an `int` may become a `float`, and a scalar of NumPy or pandas
+its built-in equivalent.
+"""
 
 import functools
-import typing
+import marshal
+from collections import defaultdict, deque
 from collections.abc import Callable
+from datetime import datetime, time
+from decimal import Decimal
 from typing import Any
 
 import msgspec
-from msgspec import inspect
 
-from ._codec import inner_types
+from ._codec import is_model, to_plain
+from ._types import field_names
+
+# marshal writes these exactly, with the classes of their elements, and much faster than Python compares them.
+CONTAINERS = frozenset({list, dict, tuple, set, frozenset})
+SCALARS = frozenset({int, float, str, bool, bytes, type(None)})
+ADVICE = {
+    "Counter": "annotate it as a Counter[...]",
+    "defaultdict": "annotate it as a defaultdict[..., ...]",
+    "OrderedDict": "annotate it as an OrderedDict[..., ...]",
+    "deque": "annotate it as a deque[...]",
+    "ndarray": "store its .tolist()",
+    "Series": "store its .tolist()",
+}
 
 
-def check_round_trip(before: Any, after: Any, path: str = "$") -> None:
-    """Raise if a key has changed, or a value has become text or ceased to be. A tuple may become a list."""
+class Unfaithful(msgspec.ValidationError):
+    """A part of a value would change. `path` leads to that part."""
+
+    def __init__(self, problem: str, *, loses_data: bool = False) -> None:
+        super().__init__(problem)
+        self.loses_data = loses_data
+        self.path = ""
+
+    def __str__(self) -> str:
+        return f"`${self.path}` {self.args[0]}"
+
+
+# A host replaces this. It decides whether the calling module may store such a value nevertheless.
+is_tolerated: Callable[[Unfaithful], bool] = lambda _: False  # noqa: E731
+
+
+def check_round_trip(before: Any, after: Any) -> None:
+    """Raise Unfaithful unless `after`, which was decoded from `before`, can take its place."""
     try:
-        if before == after:
-            return
+        _compare(before, after)
+    except Unfaithful as error:
+        if not is_tolerated(error):
+            raise
+
+
+def _compare(before: Any, after: Any) -> None:
+    cls: Any = type(before)
+    if cls is not type(after):
+        _compare_converted(before, after)
+    elif cls in SCALARS:
+        if before != after and (before == before or after == after):  # NaN equals nothing
+            raise _changed(before, after)
+    elif cls in CONTAINERS and _are_identical(before, after):
+        pass
+    elif isinstance(before, dict | list | tuple | deque | set | frozenset):
+        _compare_elements(before, after)
+    elif (names := _fields_of(before.__class__)) is not None:
+        _compare_fields(before, after, names)
+    elif isinstance(before, datetime | time) and before.tzinfo and before.tzinfo.utcoffset(None) is None:
+        raise Unfaithful(f"would lose its time zone {before.tzinfo}: store .astimezone(datetime.UTC)")
+    elif str(before) != str(after) if cls is Decimal else before != after and before == before:
+        raise _changed(before, after)
+
+
+def _changed(before: object, after: object) -> Unfaithful:
+    return Unfaithful(f"is {before!r:.80}, but would come back as {after!r:.80}")
+
+
+def _compare_converted(before: Any, after: Any) -> None:
+    plain = to_plain(before)
+    if type(plain) is int and type(after) is float:
+        if plain != after:
+            raise _changed(before, after)
+    elif type(plain) is type(after) and (plain is None or plain != plain or type(before)(plain) == before):
+        _compare(plain, after)
+    else:
+        name, other = type(before).__name__, type(after).__name__
+        advice = ADVICE.get(name, f"annotate it with its class, or convert it to {other}")
+        loses_data = isinstance(before, str) != isinstance(after, str)
+        raise Unfaithful(
+            f"has the class {name}, but would come back as {other}: {advice}", loses_data=loses_data
+        )
+
+
+def _are_identical(before: Any, after: Any) -> bool:
+    try:
+        return marshal.dumps(before, 2) == marshal.dumps(after, 2)  # later versions depend on identities
     except ValueError:
-        pass  # NumPy compares by element
-    if isinstance(before, str) != isinstance(after, str):
-        change = f"`{type(before).__name__}` would become `{type(after).__name__}`"
-        raise msgspec.ValidationError(f"{change} - at `{path}`")
-    if isinstance(before, dict | set | frozenset) and isinstance(after, dict | set | frozenset):
-        if set(before) != set(after):
-            raise msgspec.ValidationError(f"a key would change: annotate the type of the keys - at `{path}`")
-        if isinstance(before, dict) and isinstance(after, dict):
-            for key in before:
-                check_round_trip(before[key], after[key], f"{path}[...]")
-    elif isinstance(before, list | tuple) and isinstance(after, list | tuple):
-        for index, (one, other) in enumerate(zip(before, after, strict=False)):
-            check_round_trip(one, other, f"{path}[{index}]")
-    elif isinstance(before, type(after)):
-        for name in getattr(after, "__struct_fields__", None) or getattr(after, "__dataclass_fields__", ()):
-            check_round_trip(getattr(before, name, None), getattr(after, name, None), f"{path}.{name}")
+        return False
 
 
-def attribute_check(info: inspect.Type, parents: tuple[int, ...] = ()) -> Callable[[Any], None] | None:
-    """Return a function that finds misspelt fields in a value, or None if the type cannot have any.
+def _compare_elements(before: Any, after: Any) -> None:
+    if isinstance(before, deque) and before.maxlen != after.maxlen:
+        raise Unfaithful("would lose its maxlen: give the field's default the same one, or use a shoal.Deque")
+    if isinstance(before, defaultdict) and before.default_factory is not after.default_factory:
+        made = [one.default_factory and one.default_factory() for one in (before, after)]
+        if type(made[0]) is not type(made[1]) or made[0] != made[1]:
+            raise Unfaithful("would lose its default_factory: give the field's default the same one")
+    if len(before) != len(after):
+        raise Unfaithful("would lose elements: annotate their type, and that of any keys", loses_data=True)
+    if isinstance(before, set | frozenset):
+        equals = {one: one for one in after}
+        after = [equals.get(one, equals.get(to_plain(one))) for one in before]
+    place = ""
+    try:
+        for index, (one, other) in enumerate(zip(before, after, strict=True)):
+            if isinstance(before, dict):
+                place = ".keys()"
+                _compare(one, other)
+                place, one, other = "[...]", before[one], after[other]
+            elif type(one) is not type(other) or type(one) not in SCALARS or one != other:
+                place = f"[{index}]"
+            _compare(one, other)
+    except Unfaithful as error:
+        error.path = place + error.path
+        raise
 
-    A dataclass without slots accepts any attribute, which encoding would silently drop.
-    """
-    if id(info) in parents:
-        return None
-    checks = [attribute_check(one, (*parents, id(info))) for one in inner_types(info)]
-    if isinstance(info, inspect.StructType | inspect.DataclassType):
-        cls = typing.get_origin(info.cls) or info.cls
-        known = {field.name for field in info.fields}
-        known |= {name for name in dir(cls) if isinstance(getattr(cls, name, 0), functools.cached_property)}
-        fields = [(field.name, check) for field, check in zip(info.fields, checks, strict=True) if check]
 
-        def check_struct(value: Any) -> None:
-            if type(value) is not cls:
-                return
-            if cls.__dictoffset__ and not known.issuperset(vars(value)):
-                for name in vars(value).keys() - known:
-                    if not name.startswith("_"):
-                        raise TypeError(f"{cls.__name__} has no field '{name}'")
-            for name, check in fields:
-                check(getattr(value, name))
+@functools.cache
+def _fields_of(cls: Any) -> frozenset[str] | None:
+    names = getattr(cls, "__pydantic_fields__", None) or field_names(cls)
+    return frozenset(names) if names or is_model(cls) or hasattr(cls, "__dataclass_fields__") else None
 
-        return check_struct if fields or cls.__dictoffset__ else None
-    inner = list(filter(None, checks))
-    is_container = not isinstance(info, inspect.UnionType | inspect.Metadata)
 
-    def check_elements(value: Any) -> None:
-        if not is_container or not isinstance(value, dict | list | tuple):
-            value = (value,)
-        for check in inner:
-            for element in value.values() if isinstance(value, dict) else value:
-                check(element)
+def _compare_fields(before: Any, after: Any, names: frozenset[str]) -> None:
+    # A dataclass without slots accepts any attribute. A private one, or a cached property, is a cache.
+    attributes = getattr(before, "__dict__", None)
+    if attributes is not None and not names.issuperset(attributes):
+        for name in attributes.keys() - names:
+            if name[0] != "_" and not isinstance(getattr(type(before), name, 0), functools.cached_property):
+                raise Unfaithful(
+                    f"is a {type(before).__name__}, which has no field '{name}'", loses_data=True
+                )
+    more = ("model_extra", "__pydantic_private__") if hasattr(before, "model_dump") else ()
+    for name in (*names, *more):
+        try:
+            _compare(getattr(before, name), getattr(after, name))
+        except Unfaithful as error:
+            error.path = f".{name}{error.path}"
+            raise
 
-    return check_elements if inner else None
+
+def forget_classes() -> None:
+    """Drop the references to a module's classes."""
+    _fields_of.cache_clear()

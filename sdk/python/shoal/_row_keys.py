@@ -8,6 +8,11 @@ from typing import Any
 from ._codec import decode_text, encode_id, from_ms, to_ms
 
 TEXT_TAG, ZERO_TAG = 0x02, 0x20
+# The stored shapes of parts.
+INT32 = {"kind": "integer", "min": -(2**31), "max": 2**31 - 1}
+INT64 = {"kind": "integer", "min": -(2**63), "max": 2**63 - 1}
+UINT64 = {"kind": "integer", "min": 0, "max": 2**64 - 1}
+TIME = INT64 | {"unit": "1/1000"}
 
 
 def encode_integer(number: int) -> bytes:

@@ -5,7 +5,7 @@ from typing import Any, Generic, TypeVar, cast
 
 from ._collection import END, Collection
 from ._row_keys import decode_parts, encode_integer
-from ._turn import BEFORE, Row
+from ._turn import AT_OR_AFTER, BEFORE, Row
 from ._versions import Version
 
 K = TypeVar("K")
@@ -62,6 +62,16 @@ class Map(Collection, MutableMapping[K, V]):
             if row[0] >= end:
                 return
             yield self._key_of(row), self._value_of(row)
+
+    def floor(self, key: K) -> tuple[K, V] | None:
+        """Return the item with the greatest key that is at most `key`, such as the price at a time."""
+        row = self._seek(self._row_key(key) + b"\0", BEFORE)
+        return row and (self._key_of(row), self._value_of(row))
+
+    def ceiling(self, key: K) -> tuple[K, V] | None:
+        """Return the item with the least key that is at least `key`."""
+        row = self._seek(self._row_key(key), AT_OR_AFTER)
+        return row and (self._key_of(row), self._value_of(row))
 
     def clear(self) -> None:
         """Remove all entries, without decoding them."""

@@ -1,5 +1,6 @@
 """The documents of the factories `shoal.schema/1` and `shoal.stored-shapes/1`, which sdk/ABI.md specifies."""
 
+import contextlib
 from datetime import datetime
 from types import NoneType
 from typing import Any
@@ -7,13 +8,15 @@ from typing import Any
 import msgspec
 from msgspec import inspect
 
-from ._codec import encode, is_optional
+from ._codec import encode, is_model
 from ._entity_type import EntityType
+from ._row_keys import INT64, TIME
 from ._stored import STRUCTS, removed_fields
+from ._turn import BYTES
+from ._types import Converter, adapter_of, has_model, is_optional, nested_types, stand_in, with_stand_ins
 from ._versions import Versions
 
-INTEGER = {"kind": "integer", "min": -(2**63), "max": 2**63 - 1}
-KEY_SHAPES: dict[type, Any] = {int: INTEGER, str: {"kind": "string"}, datetime: INTEGER | {"unit": "1/1000"}}
+KEY_SHAPES: dict[type, Any] = {int: INT64, str: {"kind": "string"}, datetime: TIME}
 KINDS: dict[type, str] = {
     inspect.AnyType: "any",
     inspect.CustomType: "any",
@@ -32,10 +35,30 @@ def message_schemas(types: list[EntityType]) -> bytes:
             entry = described[one.name][name] = {"reply": False} if method.result is NoneType else {}
             if method.result not in (NoneType, Any, bytes):
                 wanted.append((entry, "reply", method.result))
-            wanted.append((entry, "body", method.optional.annotation if method.optional else dict))
-    schemas, definitions = msgspec.json.schema_components(
-        [annotation for _, _, annotation in wanted], schema_hook=lambda cls: {"title": cls.__name__}
-    )
+            if not (method.optional and method.optional.codec == BYTES):
+                wanted.append((entry, "body", method.optional.annotation if method.optional else dict))
+    definitions: dict[str, Any] = {}
+
+    def model_schema(hint: Any, part: str = "body") -> Any:
+        schema = adapter_of(hint).json_schema(mode="validation" if part == "body" else "serialization")
+        definitions.update(schema.pop("$defs", {}))
+        return schema
+
+    def custom_schema(cls: type) -> Any:
+        if is_model(cls):
+            return model_schema(cls)
+        return msgspec.json.schema(stand_in(cls)) if stand_in(cls) else {"title": cls.__name__}
+
+    for entry, part, hint in wanted:
+        if any(
+            is_model(getattr(one, "cls", None)) for one in nested_types(Converter(hint, part).info)
+        ) or has_model(hint):
+            with contextlib.suppress(TypeError, RuntimeError):  # pydantic does not know a msgspec.Struct
+                entry[part] = model_schema(hint, part)
+    wanted = [(entry, part, hint) for entry, part, hint in wanted if part not in entry]
+    hints = [with_stand_ins(hint) for _, _, hint in wanted]
+    schemas, components = msgspec.json.schema_components(hints, schema_hook=custom_schema)
+    definitions |= components
     for (entry, part, _), schema in zip(wanted, schemas, strict=True):
         entry[part] = schema
     sinks = {one.name: one.cls.__emits__ for one in types}
@@ -50,7 +73,7 @@ def stored_shapes(types: list[EntityType]) -> bytes:
         collections.append({"type": one.name, "name": "", "kind": kind, "key": [], "value": state})
         values += _versions(table, one.codec.versions, type=one.name, role="state", name="", codec="json")
         for name, rows in one.collections.items():
-            key = [table.add(KEY_SHAPES[kind]) for kind in rows._key_codec.kinds]
+            key = list(map(table.add, rows._key_shapes or map(KEY_SHAPES.__getitem__, rows._key_codec.kinds)))
             value = table.index(rows._codec.info)
             collections.append(dict(type=one.name, name=name, kind=rows._kind, key=key, value=value))
             values += _versions(
@@ -61,7 +84,11 @@ def stored_shapes(types: list[EntityType]) -> bytes:
     for one in types:
         for (role, _), method in one.continuations.items():
             if role == "on_reminder":
-                value = table.index(method.optional.info) if method.optional else table.add({"kind": "none"})
+                value = (
+                    table.index(method.optional.converter.info)
+                    if method.optional
+                    else table.add({"kind": "none"})
+                )
                 entry = dict(type=one.name, role="reminder", name=str(method.number), codec="json")
                 values.append(entry | {"version": 1, "value": value, "writes": True})
     return encode(
@@ -114,7 +141,7 @@ class ShapeTable:
                 return self._shape(info.type)
             case inspect.IntType():
                 bounds = {"min": info.ge, "max": info.le}
-                return INTEGER | {name: bound for name, bound in bounds.items() if bound is not None}
+                return INT64 | {name: bound for name, bound in bounds.items() if bound is not None}
             case inspect.EnumType() | inspect.LiteralType():
                 if hasattr(info, "cls"):
                     return enumeration({one.name: one.value for one in info.cls})

@@ -36,6 +36,7 @@ class Input:
     watermark_ms: int = -1  # also set in a reply's turn, which is not timed but sends timed tells
     is_timed: bool = False
     record: RawRecord | None = None
+    is_for_worker: bool = False
     expects_reply: bool = False
     reply_to: "Input | None" = None
 
@@ -43,9 +44,9 @@ class Input:
 class SimulatedTurn(Context[Any]):
     def __init__(self, input: Input, stored: Stored, now_ms: int, addresses: Container[str]) -> None:
         self.input, self.stored, self.now_ms, self.addresses = input, stored, now_ms, addresses
-        self.has_ended = self.is_erased = self.is_accepted = False
+        self.has_ended = self.is_erased = self.is_accepted = self.is_late = False
         self.reply: tuple[int, bytes | None] | None = None
-        self.emits: list[tuple[str, bytes | None, int, bytes | None]] = []
+        self.emits: list[tuple[str, bytes | None, int, bytes | None, int]] = []
         self.messages: list[tuple[Input, tuple[Ask, ...]]] = []
         self.rejections: list[str] = []
 
@@ -62,6 +63,13 @@ class SimulatedTurn(Context[Any]):
         self._ok()
         return self.input.id
 
+    def _key(self, keeps_key: bool) -> bytes | None:
+        record = self.input.record
+        return record[4] if record and (keeps_key or self.input.is_for_worker) else self._id()
+
+    def _origin(self) -> int:
+        return 0
+
     def _expects_reply(self) -> bool:
         return self.input.expects_reply
 
@@ -75,8 +83,10 @@ class SimulatedTurn(Context[Any]):
         self.reply = codec, body
         return self._ok()
 
-    def _emit(self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers) -> int:
-        self.emits.append((sink, key, codec, body))
+    def _emit(
+        self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers, time_ms: int
+    ) -> int:
+        self.emits.append((sink, key, codec, body, self.input.time_ms if time_ms < 0 else time_ms))
         return self._ok()
 
     def _send(self, to: str, name: str, id: bytes, codec: int, body: bytes | None, *ask: Ask) -> int:
@@ -106,6 +116,11 @@ class SimulatedTurn(Context[Any]):
         return self._ok()
 
     def _set_alarm(self, time_ms: int) -> int:
+        if not self.input.is_timed:
+            return Status.UNSUPPORTED
+        if time_ms < self.input.watermark_ms:
+            self.is_late |= time_ms >= self.input.time_ms
+            return Status.INVALID_ARGUMENT
         if self.stored.alarm_ms is None or time_ms < self.stored.alarm_ms:
             self.stored.alarm_ms = time_ms
         return Status.OK

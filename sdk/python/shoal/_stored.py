@@ -10,11 +10,18 @@ from typing import Any, get_origin
 import msgspec
 from msgspec import inspect
 
-from ._codec import DECODE_ERRORS, encode, from_numpy, is_optional, nested_types, prepare_type
-from ._round_trip import attribute_check, check_round_trip
+from ._codec import DECODE_ERRORS, encode_exactly, encode_stored, to_builtins
+from ._round_trip import check_round_trip
+from ._types import Converter, is_optional, nested_types
 from ._versions import Version, Versions
 
 STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
+PLAIN = (
+    (inspect.IntType(), int),
+    (inspect.FloatType(), float),
+    (inspect.StrType(), str),
+    (inspect.BoolType(), bool),
+)
 # The first byte, a space, of a state that has unknown fields. The bridge does not save it.
 PRESERVED = 0x20
 # The first byte of a row that has versions. MessagePack never uses it.
@@ -28,10 +35,10 @@ def removed_fields(cls: type) -> list[str]:
     return list(getattr(cls, "__removed__", ()))
 
 
-def prepare_stored_type(annotation: object, user: str) -> inspect.Type:
-    """Like `prepare_type`, but also refuses fields that msgspec would not store as they are declared."""
-    info = prepare_type(annotation, user)
-    for one in (info, *nested_types(info)):
+def stored_converter(annotation: object, user: str) -> Converter:
+    """Also refuses fields that msgspec would not store as they are declared."""
+    converter = Converter(annotation, user)
+    for one in nested_types(converter.info):
         if isinstance(one, inspect.DataclassType):
             cls = get_origin(one.cls) or one.cls
             for field in getattr(cls, "__attrs_attrs__", ()):
@@ -46,7 +53,7 @@ def prepare_stored_type(annotation: object, user: str) -> inspect.Type:
                         f"{cls.__name__}.{field.name} cannot have another stored name in a dataclass: "
                         "derive the class from msgspec.Struct instead, which is stored in the same way"
                     )
-    return info
+    return converter
 
 
 def split_unknown(info: inspect.Type, data: Any, path: Path = ()) -> Unknown:
@@ -107,22 +114,37 @@ class StateCodec:
     """A state is JSON."""
 
     def __init__(self, cls: type, older: Iterable[Version[Any, Any]] = ()) -> None:
-        self.info = prepare_stored_type(cls, f"a field of {cls.__name__}")
+        converter = stored_converter(cls, f"a field of {cls.__name__}")
+        self.info = converter.info
         self.versions = Versions(self, older, StateCodec, cls.__name__)
-        self.decode = msgspec.json.Decoder[Any](cls).decode
-        self.check_attributes = attribute_check(self.info)
-        has_structs = any(isinstance(one, STRUCTS) for one in nested_types(self.info))
-        # Decodes a state, and raises unless `load` would accept it.
-        self.check = self._check_structs if has_structs else self.decode
+        self.decode, self.decode_finite = converter.from_exact_json, converter.from_json
+        self._has_structs = sum(isinstance(one, STRUCTS) for one in nested_types(self.info)) > 1
 
-    def _check_structs(self, state: bytes) -> Any:
+    def plain_classes(self) -> tuple[type, ...] | None:
+        """Return the classes of the fields, if JSON holds every finite value of each one exactly."""
+        if not isinstance(self.info, inspect.StructType) or hasattr(self.info.cls, "__post_init__"):
+            return None
+        kinds = [field.type for field in self.info.fields]
+        classes = tuple(cls for kind in kinds for plain, cls in PLAIN if kind == plain)
+        return classes if len(classes) == len(kinds) else None
+
+    def checked(self, value: object) -> bytes:
+        """Return the bytes to store. Raises unless `decode` would give the value back."""
+        stored = encode_stored(value)
+        try:
+            return self._check(value, stored)
+        except msgspec.ValidationError:
+            if (exact := encode_exactly(value)) == stored:
+                raise
+        return self._check(value, exact)
+
+    def _check(self, value: object, stored: bytes) -> bytes:
+        decoded = self.decode(stored)
         # A field may hold an object of another class than it declares.
-        if encode(entity := self.decode(state)) != state:
-            refuse_unknown(self.unknown_in(state))
-        return entity
-
-    def encode(self, value: object) -> bytes:
-        return encode(value)
+        if self._has_structs and encode_stored(decoded) != stored:
+            refuse_unknown(self.unknown_in(stored))
+        check_round_trip(value, decoded)
+        return stored
 
     def decode_whole(self, stored: bytes) -> Any:
         refuse_unknown(self.unknown_in(stored))
@@ -134,18 +156,18 @@ class StateCodec:
     def preserve(self, state: bytes, unknown: Unknown) -> bytes:
         if not unknown:
             return state
-        return bytes([PRESERVED]) + encode(merge_unknown(msgspec.json.decode(state), unknown))
+        return bytes([PRESERVED]) + encode_stored(merge_unknown(msgspec.json.decode(state), unknown))
 
     def load(self, stored: bytes) -> bytes:
         """Return a stored state as this version would write it."""
         try:
-            if encode(self.decode(stored)) == stored:
+            if encode_stored(self.decode(stored)) == stored:
                 return stored
         except msgspec.ValidationError:
             pass
         data = msgspec.json.decode(stored)
         unknown = split_unknown(self.info, data)
-        return self.preserve(encode(self.decode(encode(data))), unknown)
+        return self.preserve(encode_exactly(self.decode(encode_stored(data))), unknown)
 
 
 class RowCodec:
@@ -155,17 +177,12 @@ class RowCodec:
     """
 
     def __init__(self, annotation: Any, user: str, older: Iterable[Version[Any, Any]] = ()) -> None:
-        self.annotation = annotation
-        self.info = prepare_stored_type(annotation, user)
+        converter = stored_converter(annotation, user)
+        self.info, self.convert = converter.info, converter.from_builtins
         self.versions = Versions(self, older, lambda former: RowCodec(former, user), user)
-        self.check_attributes = attribute_check(self.info)
 
     def encode(self, value: object) -> bytes:
-        data = msgspec.to_builtins(value, str_keys=True, builtin_types=(bytes,), enc_hook=from_numpy)
-        return msgspec.msgpack.encode(data)
-
-    def convert(self, data: object) -> Any:
-        return msgspec.convert(data, self.annotation, str_keys=True)
+        return msgspec.msgpack.encode(to_builtins(value))
 
     def decode(self, stored: bytes) -> tuple[Any, bytes, Unknown]:
         """Return the value, its encoding by this version, and its unknown fields."""
@@ -200,9 +217,14 @@ class RowCodec:
         value = self.convert(data)
         return value, self.encode(value), unknown
 
-    def checked(self, value: object, encoded: bytes, unknown: Unknown) -> bytes:
-        """Return the bytes to store. Raises unless `decode` would accept them."""
+    def checked(self, value: object) -> bytes:
+        """Return the value's plain encoding. Raises unless `decode` would give the value back."""
+        encoded = self.encode(value)
         check_round_trip(value, self.decode_whole(encoded))
+        return encoded
+
+    def to_row(self, encoded: bytes, unknown: Unknown) -> bytes:
+        """Return the bytes to store for a plain encoding."""
         stored, versions = encoded, self.versions
         if unknown:
             stored = msgspec.msgpack.encode(merge_unknown(msgspec.msgpack.decode(encoded), unknown))

@@ -2,15 +2,15 @@
 
 from abc import ABC, abstractmethod
 
-BYTES, JSON = range(2)
+BYTES, JSON, MSGPACK = range(3)
 EQUAL, AT_OR_AFTER, AFTER, BEFORE = range(4)
 
 Row = tuple[bytes, bytes]
 Headers = tuple[tuple[str, str | bytes | None], ...]
 # The topic, partition, offset, timestamp in ms, key, value and headers.
 RawRecord = tuple[bytes, int, int, int, bytes | None, bytes | None, list[tuple[bytes, bytes | None]]]
-# The continuation's id and payload, the timeout in ms, and the time to retry for in ms.
-Ask = tuple[int, bytes, int, int]
+# The continuation's id and payload, the timeout and the time to retry for in ms, and the parallelism.
+Ask = tuple[int, bytes, int, int, int]
 
 
 class Turn(ABC):
@@ -23,6 +23,12 @@ class Turn(ABC):
         """Return the clock in microseconds, and the event time and watermark in ms, or -1 for none."""
 
     @abstractmethod
+    def _key(self, keeps_key: bool) -> bytes | None:
+        """Return the entity's id, or the record's key if the entity is a worker or with `keeps_key`."""
+
+    @abstractmethod
+    def _origin(self) -> int: ...
+    @abstractmethod
     def _id(self) -> bytes: ...
     @abstractmethod
     def _expects_reply(self) -> bool: ...
@@ -33,7 +39,9 @@ class Turn(ABC):
     @abstractmethod
     def _reply(self, codec: int, body: bytes | None) -> int: ...
     @abstractmethod
-    def _emit(self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers) -> int: ...
+    def _emit(
+        self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers, time_ms: int
+    ) -> int: ...
     @abstractmethod
     def _send(self, to: str, name: str, id: bytes, codec: int, body: bytes | None, *ask: Ask) -> int: ...
     @abstractmethod

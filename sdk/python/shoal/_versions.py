@@ -7,7 +7,6 @@ import msgspec
 from msgspec import inspect
 
 from ._codec import DECODE_ERRORS
-from ._round_trip import check_round_trip
 
 Old = TypeVar("Old")
 Current = TypeVar("Current")
@@ -42,9 +41,8 @@ class Codec(Protocol):
     """The encoding of one version."""
 
     info: inspect.Type
-    check_attributes: Callable[[Any], None] | None
 
-    def encode(self, value: object) -> bytes: ...
+    def checked(self, value: object) -> bytes: ...
 
     def decode_whole(self, stored: bytes) -> Any:
         """Return the value. Raises if it has an unknown field, which a conversion would lose."""
@@ -87,10 +85,6 @@ class Versions:
         except Exception as error:
             raise msgspec.DecodeError(f"{name} has raised {type(error).__name__}: {error}") from error
         try:
-            encoded = codec.encode(result)
-            check_round_trip(result, codec.decode_whole(encoded))
-            if codec.check_attributes:
-                codec.check_attributes(result)
+            return codec.checked(result)
         except (*DECODE_ERRORS, TypeError, ValueError, OverflowError) as error:
             raise msgspec.DecodeError(f"the result of {name} has the wrong type: {error}") from None
-        return encoded

@@ -1,21 +1,26 @@
-"""Tumbling windows in event time. Each open window is a row with the key (start, end, size, step, offset)."""
+"""Windows in event time. Each row holds one pane, and has the key (start, end, size, step, offset).
 
-import math
+The C++ SDK's detail/window_panes.hpp explains panes, bookmarks and shifts. This file follows it.
+"""
+
+import functools
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from datetime import datetime, timedelta
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, Generic, NamedTuple, TypeVar, cast
 
 import msgspec
 
-from ._codec import MS, from_ms
-from ._collection import Collection, current_rows
-from ._errors import EffectError, refused
+from ._codec import from_ms, to_builtins
+from ._collection import current_rows
+from ._operator import F, Operator, whole_ms
 from ._row_keys import decode_parts, encode_integer
-from ._turn import BEFORE, Row, Turn
+from ._turn import AFTER, AT_OR_AFTER, BEFORE, Row
 from ._versions import Version
 
 V = TypeVar("V")
-F = TypeVar("F", bound=Callable[..., object])
+
+STEPS_MAX = 20_000  # of one window
 
 
 class Window(msgspec.Struct, frozen=True):
@@ -25,130 +30,365 @@ class Window(msgspec.Struct, frozen=True):
     end: datetime
 
 
-class Windows(Collection, Generic[V]):
-    """Aggregates an entity's input in adjacent windows of event time, and reports each complete window.
+class Grid(NamedTuple):
+    """Windows of length `size` start at `offset` plus multiples of `step`. Sessions have only a `size`."""
 
-    Windows have the length `every`, and are counted from the Unix epoch plus `offset`. Each one's value
-    starts as `value()`, a dataclass, list, set or dict. Input arrives in any order, so the aggregate should
-    be commutative. The object is true while a window is open. The rules of `Map` apply.
+    size: int
+    step: int = 0
+    offset: int = 0
+
+    @property
+    def overlaps(self) -> bool:
+        return self.size > self.step > 0
+
+    @property
+    def is_session(self) -> bool:
+        return self.size > self.step == 0
+
+    def floor(self, time: int) -> int:
+        return time - (time - self.offset) % self.step
+
+
+class Pane(NamedTuple):
+    start: int
+    end: int
+    grid: Grid
+    shift: int = 0
+    row: Row = b"", b""
+
+    def first_start(self) -> int:
+        """Return the start of the first window that has this pane."""
+        if not self.grid.overlaps:
+            return self.start - self.shift
+        return (
+            self.start
+            if self.start == self.end
+            else self.grid.floor(self.start - self.grid.size) + self.grid.step
+        )
+
+    def window(self, start: int | None = None) -> "Open":
+        start = self.first_start() if start is None else start
+        return Open(start, start + self.grid.size if self.grid.overlaps else self.end, self)
+
+    def due(self) -> int:
+        return self.window().end - 1 + self.shift * self.grid.overlaps
+
+    def counts_in(self, window: "Open") -> bool:
+        is_shifted_out = self.grid.overlaps and self.shift and window.start < self.first_start() + self.shift
+        return self.start != self.end and not is_shifted_out
+
+
+class Open(NamedTuple):
+    """An open window, with its first pane."""
+
+    start: int
+    end: int
+    first: Pane
+
+    def bounds(self) -> Window:
+        return Window(from_ms(self.start), from_ms(self.end))
+
+
+class Input(NamedTuple):
+    """The pane and the row's key of a turn's input, and the sessions that it has replaced."""
+
+    pane: Pane
+    key: bytes
+    replaced: list[Window]
+
+
+def _merge(earlier: Any, later: Any) -> Any:
+    if hasattr(earlier, "merge") or isinstance(earlier, set | Counter):
+        (getattr(earlier, "merge", None) or earlier.update)(later)
+        return earlier
+    return earlier + later
+
+
+class Windows(Operator, Generic[V]):
+    """Aggregates an entity's input in windows of event time, and reports each complete window.
+
+    - With `every` alone, windows are adjacent (tumbling). They are counted from the Unix epoch plus `offset`.
+    - With a greater `size` too, a window of that length starts `every` so often (hopping).
+    - With `gap`, a window lasts from its first input until that long after its last (a session).
+
+    Each value starts as `value()`. Hopping windows and sessions combine partial values with `merge(earlier,
+    later)`, which returns the result. It defaults to the value's method `merge(later)`, which changes it in
+    place; to the union of sets; or else to `+`, so it must be given for a minimum, for example.
+
+    Input arrives in any order, so the aggregate should be commutative and associative. The object is true
+    while a window is open. The rules of `Map` apply.
     """
+
+    _required = "closed"
 
     def __init__(
         self,
         value: type[V],
         *,
-        every: timedelta,
+        every: timedelta | None = None,
+        size: timedelta | None = None,
+        gap: timedelta | None = None,
         offset: timedelta = timedelta(0),
+        merge: Callable[[V, V], V] | None = None,
         name: str | None = None,
         older: Iterable[Version[Any, V]] = (),
     ) -> None:
         super().__init__(tuple[datetime, datetime, datetime, datetime, datetime], value, name, older)
-        if every < MS or every % MS:
-            raise ValueError("`every` must be a positive number of whole milliseconds")
-        value()  # refuses a field without a default
-        self._new_value = value
-        self._size = size = every // MS
-        self._offset = offset // MS % size
-        self._shape = encode_integer(size) * 2 + encode_integer(self._offset)
-        self._kind = f"Windows(size {size} ms, step {size} ms, offset {self._offset} ms)"
-        self._callback = ""
+        if gap and gap > timedelta(0) and every is None and size is None and not offset:
+            self._grid = Grid(whole_ms(gap, "gap"))
+            self._kind = f"Windows(gap {self._grid.size} ms)"
+        elif every and gap is None and timedelta(0) < every <= (size or every) <= STEPS_MAX * every:
+            step = whole_ms(every, "every")
+            self._grid = Grid(whole_ms(size or every, "size"), step, whole_ms(offset, "offset") % step)
+            self._kind = "Windows(size {} ms, step {} ms, offset {} ms)".format(*self._grid)
+        else:
+            raise ValueError(
+                "windows need a positive `gap`, or a positive `every` and a `size` of 1 to 20,000 times that"
+            )
+        self._value_type, self._merge, self._callbacks = value, merge or _merge, {}
+        empty = self._new_value()  # refuses a field without a default
+        can_merge = merge or isinstance(empty, set) or hasattr(empty, "merge") or hasattr(empty, "__add__")
+        if self._grid.size != self._grid.step and not can_merge:
+            raise TypeError(
+                f"hopping windows and sessions need `merge`, or a method {type(empty).__name__}.merge"
+            )
 
     def closed(self, method: F) -> F:
         """Mark the method `(self, ctx, window, value)` that gets each window once the watermark passes it.
 
         The window has been deleted by then, and the turn's event time is its last millisecond.
         """
-        if self._callback:
-            raise TypeError(f"these windows are already reported to {self._callback}")
-        self._callback = method.__name__
-        return method
+        return self._mark("closed", method)
+
+    def changed(self, method: F) -> F:
+        """Mark a method `(self, ctx, window, value)` that gets early results.
+
+        After each turn's method that has used `current`, it gets every window that contains the input.
+        """
+        return self._mark("changed", method)
+
+    def replaced(self, method: F) -> F:
+        """Mark a method `(self, ctx, window)` that retracts early results.
+
+        Before `changed`, it gets the former bounds of each session that the input has extended or merged.
+        """
+        return self._mark("replaced", method)
 
     @property
     def current(self) -> V:
-        """The value of the window that contains the turn's event time. Change it in place, or assign it.
+        """The value to which the turn's input is added. Change it in place, or assign it.
 
-        If that window has closed, the value is discarded, and the input is late unless other windows take
-        it. Raises EffectError if the turn is not timed.
+        Using it opens or extends a window. For hopping windows, it is only a part of each window's value. If
+        all windows with the turn's event time have closed, the value is discarded, and the input is late
+        unless other windows take it. Raises EffectError if the turn is not timed.
         """
-        row = self._current_row()[1]
-        if row:
-            return cast(V, self._value_of(row))
-        self.current = value = self._new_value()
-        return value
+        input = self._input()
+        row = input and self._seek(input.key)
+        return cast(V, self._value_of(row)) if row else self._new_value()
 
     @current.setter
     def current(self, value: V) -> None:
-        key, row = self._current_row()
-        if not key:
-            return
-        if not row:
-            self._set_alarm(current_rows().turn, self._parts((key, b""))[1] - 1)
-        self._put(key, value)
+        if input := self._input():
+            self._put(input.key, value)
 
     def items(self) -> Iterator[tuple[Window, V]]:
         """Yield the open windows with their values so far, oldest first, in any turn."""
-        for row in self._scan():
-            yield self._key_of(row), self._value_of(row)
+        for pane in self._panes_from(self._first()):
+            window = self._window_at(pane)
+            while window:
+                if values := self._values_in(window):
+                    yield window.bounds(), functools.reduce(self._merge, values)
+                start = window.start + pane.grid.step
+                window = pane.window(start) if pane.grid.overlaps and start <= pane.start else None
 
-    def _parts(self, row: Row) -> list[int]:
-        return decode_parts(row[0][len(self._prefix) :])
+    # Panes.
+
+    def _new_value(self) -> V:
+        return cast(V, self._codec.convert(to_builtins(self._value_type())))
+
+    def _pane_of(self, row: Row) -> Pane:
+        start, end, size, step, offset = decode_parts(row[0][len(self._prefix) :])
+        shift = offset - offset % step if step else offset
+        return Pane(start, end, Grid(size, step, offset - shift), shift, row)
 
     def _key_of(self, row: Row) -> Window:
-        start, end, size, step, offset = self._parts(row)
-        if size > step > 0:
-            raise ValueError(f"'{self._name}' has hopping windows, which need the C++ module to close them")
-        # A session of a C++ module starts `offset` before its pane.
-        return Window(from_ms(start if step else start - offset), from_ms(end))
+        pane = self._pane_of(row)
+        return Window(from_ms(pane.start if pane.grid.overlaps else pane.first_start()), from_ms(pane.end))
 
-    def _current_row(self) -> tuple[bytes | None, Row | None]:
-        """Return the key of the window that takes the turn's input, and its row if it has one yet."""
-        rows = current_rows()
-        _, time, watermark = rows.turn._times()
-        if watermark < 0:
-            raise EffectError(
-                f"'{self._name}' needs a timed turn: set `time` in the type's sources, or its `upstream`, "
-                "and check ctx.is_timed for other input"
-            )
-        if self._name in rows.closed:
-            raise RuntimeError(f"declare '{self._name}' after the windows whose results it takes")
-        end = time - (time - self._offset) % self._size + self._size
-        key = row = None
-        if end > watermark:
-            from_ms(end)  # refuses a window that could never be reported
-            key = self._prefix + encode_integer(end - self._size) + encode_integer(end) + self._shape
-            row = self._seek(key)
-        # After a change of shape, an open window of the former shape is preferred to opening a new one.
-        former = None if row else self._seek(self._prefix + encode_integer(time + 1), BEFORE)
-        if former and self._parts(former)[1] > watermark:
-            key, row = former[0], former
-        if key and time < watermark:
-            rows.turn._accept()
-        return key, row
+    def _pane_key(self, pane: Pane) -> bytes:
+        parts = pane.start, pane.end, pane.grid.size, pane.grid.step, pane.grid.offset + pane.shift
+        return self._prefix + b"".join(map(encode_integer, parts))
 
-    def _set_alarm(self, turn: Turn, time_ms: int) -> None:
-        if status := turn._set_alarm(time_ms):
-            raise refused(status, f"schedule the closing of '{self._name}'")
+    def _panes_from(self, row: Row | None, direction: int = AFTER) -> Iterator[Pane]:
+        while row:
+            yield self._pane_of(row)
+            row = self._seek(row[0], direction)
 
-    def _row_to_close(self, now: int) -> Row | None:
-        """Return a window that is due, or else the next one. After a change of shape, it may not be first."""
-        best, best_end = None, math.inf
-        for row in self._scan():
-            start, end, *_ = self._parts(row)
-            if end - 1 <= now:
-                return row
-            if start >= best_end:
-                break
-            if end < best_end:
-                best, best_end = row, end
-        return best
+    def _panes_before(self, start: int) -> Iterator[Pane]:
+        return self._panes_from(self._seek(self._prefix + encode_integer(start), BEFORE), BEFORE)
 
-    def _close_due(self, entity: Any, turn: Turn) -> None:
-        current_rows().closed.append(self._name)
-        now = turn._times()[1]
-        while row := self._row_to_close(now):
-            if (due := self._parts(row)[1] - 1) > now:
-                self._set_alarm(turn, due)
+    def _sessions_before(self, start: int) -> Iterator[Pane]:
+        return (pane for pane in self._panes_before(start) if pane.grid.is_session)
+
+    def _panes_in(self, window: Open) -> Iterator[Pane]:
+        for pane in self._panes_from(window.first.row):
+            if pane.start >= window.end:
                 return
-            window, value = self._key_of(row), self._value_of(row)
-            self._erase(row[0])
-            getattr(entity, self._callback)(turn, window, value)
+            if pane.grid == window.first.grid:
+                yield pane
+            if not window.first.grid.overlaps:
+                return
+
+    def _values_in(self, window: Open) -> list[Any]:
+        """Return the parts of a window's value. Those of a hopping window are copies."""
+        if not window.first.grid.overlaps:
+            return [self._value_of(window.first.row)]
+        return [self._copy_of(pane.row) for pane in self._panes_in(window) if pane.counts_in(window)]
+
+    def _copy_of(self, row: Row) -> Any:
+        if held := current_rows().values.get(row[0]):
+            return self._codec.convert(to_builtins(held[1]))
+        value = self._value_of(row)
+        current_rows().values.pop(row[0], None)
+        return value
+
+    def _window_at(self, pane: Pane) -> Open | None:
+        """Return the earliest open window whose first pane this is."""
+        start = pane.first_start()
+        if pane.grid.overlaps:
+            earlier = self._panes_from(self._seek(pane.row[0], BEFORE), BEFORE)
+            if other := next((one for one in earlier if one.grid == pane.grid), None):
+                start = max(start, pane.grid.floor(other.start) + pane.grid.step)
+        return pane.window(start) if start <= pane.start else None
+
+    # Input.
+
+    def _input(self) -> Input | None:
+        """Find or create the pane of the turn's input. Returns None if the input is late."""
+        rows = current_rows()
+        if self in rows.inputs:
+            return cast(Input, rows.inputs[self])
+        time, watermark = self._input_times()
+        input = None
+        if pane := self._pane_for(time, watermark):
+            key = self._pane_key(pane)
+            input = (
+                self._join_sessions(pane)
+                if self._grid.is_session
+                else self._seek(key) and Input(pane, key, [])
+            )
+        if not input:
+            # After a change of shape, an open window of the former shape is preferred to opening a new one.
+            former = next(self._panes_before(time + 1), None)
+            if (
+                former
+                and time < former.end
+                and former.due() >= watermark
+                and not (former.grid.overlaps and former.shift)
+            ):
+                input = Input(former, former.row[0], [])
+            elif pane:
+                from_ms(
+                    pane.end + pane.grid.size * pane.grid.overlaps
+                )  # refuses what could never be reported
+                self._set_alarm(pane.due())
+                self._put(key, self._new_value())
+                input = Input(pane, key, [])
+            else:
+                return None
+        if time < watermark:
+            rows.turn._accept()
+        rows.inputs[self] = input
+        return input
+
+    def _pane_for(self, time: int, watermark: int) -> Pane | None:
+        grid = self._grid
+        if grid.is_session:
+            # Any other time behind the watermark may belong to a session that has closed.
+            last = next(self._sessions_before(watermark + 1), None) if time < watermark else None
+            if time < watermark and not (last and last.end > watermark and last.first_start() <= time):
+                return None
+            return Pane(watermark, max(watermark, time + grid.size), grid, watermark - time)
+        start = grid.floor(time)
+        cut = start + grid.size % grid.step
+        pane = Pane(start, cut, grid) if time < cut else Pane(cut, start + grid.step, grid)
+        if pane.due() >= watermark:
+            return pane
+        first_open = grid.floor(watermark - grid.size) + grid.step
+        return (
+            pane._replace(shift=first_open - pane.first_start())
+            if grid.overlaps and first_open <= time
+            else None
+        )
+
+    def _join_sessions(self, own: Pane) -> Input | None:
+        """Merge the input's session with the stored ones that it overlaps, if any."""
+        found: list[Pane] = []
+        for pane in self._sessions_before(max(own.end, own.start + 1)):
+            if pane.end <= own.start or pane.first_start() >= own.first_start() + own.grid.size:
+                break
+            found.insert(0, pane)
+            if pane.start <= own.start:
+                break
+        if not found:
+            return None
+        start = min(own.start, found[0].start)
+        first_start = min(one.first_start() for one in (own, *found))
+        session = Pane(start, max(own.end, found[-1].end), own.grid, start - first_start)
+        key, values = self._pane_key(session), current_rows().values
+        replaced = [pane for pane in found if pane.row[0] != key]
+        if replaced:
+            from_ms(session.end)
+            value = functools.reduce(self._merge, [self._value_of(pane.row) for pane in found])
+            oldest = values.get(found[0].row[0])
+            for pane in replaced:
+                self._erase(pane.row[0])
+            if oldest:
+                values[key] = self, value, *oldest[2:]  # keeps its unknown fields
+            self._put(key, value)
+        return Input(session, key, [pane.window().bounds() for pane in replaced])
+
+    def _report(self, entity: Any, input: Input) -> None:
+        for former in input.replaced:
+            self._call(entity, "replaced", former)
+        if "changed" not in self._callbacks:
+            return
+        pane, grid = input.pane, input.pane.grid
+        if not grid.overlaps:
+            value = self._value_of(cast(Row, self._seek(input.key)))
+            return self._call(entity, "changed", pane.window().bounds(), value)
+        for start in range(pane.first_start() + pane.shift, pane.start + 1, grid.step):
+            panes = self._panes_from(self._seek(self._prefix + encode_integer(start), AT_OR_AFTER))
+            window = next(one for one in panes if one.grid == grid).window(start)
+            self._call(
+                entity, "changed", window.bounds(), functools.reduce(self._merge, self._values_in(window))
+            )
+
+    # Results.
+
+    def _next_step(self, entity: Any) -> tuple[int, Callable[[], None]] | None:
+        """Find a window that is due, or else the next one. After a change of shape, it may not be first."""
+        now, best = current_rows().turn._times()[1], None
+        for pane in self._panes_from(self._first()):
+            if best and pane.start >= best.end:
+                break
+            if best and pane.grid.overlaps and pane.grid == best.first.grid:
+                continue
+            window = self._window_at(pane)
+            if window and (not best or window.end < best.end):
+                best = window
+            if best and best.end - 1 <= now:
+                break
+        return best and (best.end - 1, functools.partial(self._close, entity, best))
+
+    def _close(self, entity: Any, window: Open) -> None:
+        self._count(window.first.row)
+        values, grid = self._values_in(window), window.first.grid
+        following = window.start + grid.step if grid.overlaps else window.end
+        for pane in self._panes_in(window):
+            if pane.start >= following:
+                self._put(self._pane_key(Pane(following, following, grid)), self._new_value())  # the bookmark
+                break
+            self._erase(pane.row[0])
+        if values:
+            self._call(entity, "closed", window.bounds(), functools.reduce(self._merge, values))

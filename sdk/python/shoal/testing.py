@@ -12,12 +12,22 @@ import msgspec
 
 from ._codec import MS, Id, decode_text, encode, encode_body, encode_id, from_ms, to_ms
 from ._collection import Collection
-from ._context import Address, split_address
+from ._context import Address, encode_for, split_address
 from ._entity import Entity
-from ._entity_type import ALARM_TURN, FIRST_MESSAGE_TURN, REMINDER_TURN, REPLY_TURN, EntityType, entity_types
-from ._errors import AskError, Status
+from ._entity_type import (
+    ALARM_TURN,
+    FIRST_MESSAGE_TURN,
+    REMINDER_TURN,
+    REPLY_TURN,
+    START_TURN,
+    EntityType,
+    entity_types,
+)
+from ._errors import AskError, EffectError, Status
+from ._hooks import hooks_beside
 from ._simulated_turn import Input, SimulatedTurn, Stored
 from ._turn import JSON
+from ._types import Converter
 
 __all__ = ["Kit"]
 
@@ -27,7 +37,11 @@ _TURNS_MAX = 1_000_000
 
 
 def _decoded(codec: int, body: bytes | None, annotation: Any = Any) -> Any:
-    return msgspec.json.decode(body, type=annotation) if body is not None and codec == JSON else body
+    if body is None or codec != JSON:
+        return body
+    return (
+        msgspec.json.decode(body) if annotation is Any else Converter(annotation, "the reply").from_json(body)
+    )
 
 
 class Kit:
@@ -41,10 +55,14 @@ class Kit:
       decoded JSON, and returns the reply or raises AskError.
     - With `lateness`, the watermark follows the records' greatest time at that distance, as in a partition.
     - `upstream` orders types whose windows close at the same time. The kit also learns that from their tells.
+
+    The constructor runs the module's `on_load` functions, and `close` its `on_unload` functions.
     """
 
     emitted: dict[str, list[tuple[str | None, Any]]]
     """The keys and decoded JSON values of the records of each sink."""
+    timestamps: dict[str, list[datetime | None]]
+    """The timestamps of those records."""
     rejected: list[str]
     """The reasons that were passed to `Context.reject`."""
     late: list[tuple[str, str]]
@@ -61,6 +79,7 @@ class Kit:
         now: datetime = datetime(2025, 1, 1, tzinfo=UTC),
     ) -> None:
         self.emitted, self.rejected, self.late = defaultdict(list), [], []
+        self.timestamps, self._module = defaultdict(list), module
         self._types: dict[str, EntityType] = {}
         self._settings = {cls.__type_name__: table for cls, table in (settings or {}).items()}
         self._external = external or {}
@@ -75,6 +94,17 @@ class Kit:
         self._reminders: list[tuple[int, str, bytes, str]] = []
         self._offsets = itertools.count()
         self.replace(module)
+        for function in hooks_beside(module, "on_load"):
+            function()
+
+    def close(self) -> None:
+        """Run the module's `on_unload` functions."""
+        for function in reversed(hooks_beside(self._module, "on_unload")):
+            function()
+
+    def start(self, cls: type[Entity], id: Id = 0) -> None:
+        """Run a worker's `on_start` method."""
+        self._deliver(Input(cls.__type_name__, encode_id(id), START_TURN))
 
     @property
     def now(self) -> datetime:
@@ -89,22 +119,27 @@ class Kit:
         *,
         timestamp: datetime | None = None,
         headers: Mapping[str, bytes | None] | None = None,
+        worker: int | None = None,
     ) -> None:
         """Deliver a Kafka record, whose body is an object, a dict or encoded bytes.
 
         If `id` is None, the body's `entity_id()` names the entity. The event time is the body's
-        `event_time()`, or else `timestamp`; without either, the turn is not timed.
+        `event_time()`, or else `timestamp`; without either, the turn is not timed. With `worker`, the record
+        goes to that worker, and `id` is only its key.
         """
         input = self._input(to, b"" if id is None else id, body)
         entity_type, message = self._types[input.type_name], str(input.turn)
         parameter = entity_type.messages[message].optional
         has_time = bool(parameter and parameter.has_method("event_time"))
         index = list(entity_type.messages).index(message)
-        time_ms, named = entity_type.time_and_id(index, input.content, has_time, id is None)
+        time_ms, named = entity_type.time_and_id(
+            index, input.content, has_time, id is None and worker is None
+        )
         timestamp_ms = to_ms(timestamp or self._now_ms)
         pairs = [(name.encode(), value) for name, value in (headers or {}).items()]
         input.record = b"test", 0, next(self._offsets), timestamp_ms, input.id or None, input.content, pairs
-        input.id = input.id or named
+        input.is_for_worker = worker is not None
+        input.id = (input.id or named) if worker is None else encode_id(worker)
         if not input.id or (has_time and time_ms < 0 and body is not None):
             raise ValueError("the record has no entity id or no time, so a host would make it a dead letter")
         input.time_ms = time_ms if has_time else timestamp_ms
@@ -216,7 +251,12 @@ class Kit:
         type_name, message = split_address(to)
         if type_name not in self._types or message not in self._types[type_name].messages:
             raise LookupError(f"the module has no handler {type_name}.{message}")
-        return Input(type_name, encode_id(id), message, encode_body(body)[1])
+        return Input(
+            type_name,
+            encode_id(id),
+            message,
+            encode_for(self._types[type_name].messages[message].function, body)[1],
+        )
 
     def _deliver(self, first: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
         reply = self._run(first, stored)
@@ -250,9 +290,13 @@ class Kit:
             index = FIRST_MESSAGE_TURN + list(self._types[name].messages).index(index)
         try:
             stored.state = self._types[name].turns[index](turn, stored.state, input.content)
+        except EffectError:
+            if not turn.is_late:
+                raise
         finally:
             turn.has_ended = True
-        if input.is_timed and input.time_ms < input.watermark_ms and not (turn.is_accepted or turn.messages):
+        is_behind = input.is_timed and input.time_ms < input.watermark_ms
+        if turn.is_late or (is_behind and not (turn.is_accepted or turn.messages)):
             self.late.append((name, decode_text(input.id)))
             return None
         self._stored[key] = Stored() if turn.is_erased else stored
@@ -265,7 +309,8 @@ class Kit:
 
     def _release_effects(self, turn: SimulatedTurn) -> None:
         self.rejected += turn.rejections
-        for sink, key, codec, value in turn.emits:
+        for sink, key, codec, value, time_ms in turn.emits:
+            self.timestamps[sink].append(from_ms(time_ms) if time_ms >= 0 else None)
             self.emitted[sink].append((None if key is None else decode_text(key), _decoded(codec, value)))
         sender = turn.input
         for message, ask in turn.messages:
@@ -273,6 +318,11 @@ class Kit:
                 times = sender.time_ms, sender.watermark_ms
                 message.reply_to = Input(sender.type_name, sender.id, REPLY_TURN, ask[0][:2], *times)
                 message.expects_reply = True
+                if ask[0][4]:
+                    message.reply_to.record, message.reply_to.is_for_worker = (
+                        sender.record,
+                        sender.is_for_worker,
+                    )
             elif sender.watermark_ms >= 0 and message.type_name not in self._lineage(sender.type_name):
                 self._upstream[message.type_name].add(sender.type_name)
                 message.is_timed, message.watermark_ms = True, sender.watermark_ms

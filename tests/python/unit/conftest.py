@@ -1,9 +1,14 @@
 """The fixtures of the SDK's unit tests."""
 
+import os
+import tempfile
 import types
 
 import pytest
 from shoal.testing import Kit
+
+STORAGE = tempfile.TemporaryDirectory(prefix="shoal-hypothesis-")
+os.environ["HYPOTHESIS_STORAGE_DIRECTORY"] = STORAGE.name
 
 
 @pytest.fixture

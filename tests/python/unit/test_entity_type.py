@@ -28,7 +28,7 @@ class Meter:
     [
         ("count: int", "A.count needs a default"),
         ("count: int = None", r"defaults of A .*got `null` - at `\$.count`"),
-        ("least: float = float('inf')", r"\$.least`.*infinity"),
+        ("counts: dict = __import__('collections').Counter()", r"\$.counts` has the class Counter"),
         ("get: int = 0", "both a field and a method"),
         ("seen = []", "A.seen would be shared by all entities"),
         ("n: int = 1\nclass B(A):\n n = 5", "B.n would be shared"),
@@ -149,7 +149,7 @@ def test_an_unreadable_state(version, state, text):
         "self.count = object()",
         "self.last = Leg(b'abc')",
         "self.last = Leg(''); self.last.unannotated += 1",
-        "self.last = Leg('', float('nan'))",
+        "self.legs = ()",
         "self.last = Leg('\\ud800')",
         "self.legs.append(self.legs)",
         "self.legs.append({'gate': '', 'toll': 1})",
@@ -167,11 +167,11 @@ def test_keys_that_would_collide_fail_the_turn(kit_of):
 
         @shoal.handler
         def add(self, ctx, key):
-            self.counts[key] = (1, 2)
+            self.counts[key] = [1, 2]
 
     kit = kit_of(Counts)
     kit.send(Counts.add, "c", "7")
-    with pytest.raises(TypeError, match=r"a key would change.*\$.counts"):
+    with pytest.raises(TypeError, match=r"\$.counts.* annotate"):
         kit.send(Counts.add, "c", 7)
 
 

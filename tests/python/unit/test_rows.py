@@ -84,6 +84,11 @@ def test_keys_are_sorted(turn_with):
         rows.update(dict.fromkeys(keys[::-1]))
         assert list(rows) == list(reversed(rows))[::-1] == keys
         assert list(rows.range(keys[3], keys[9])) == [(key, None) for key in keys[3:9]]
+        assert rows.floor(keys[8]) == rows.ceiling(keys[8]) == (keys[8], None)
+        assert (rows.floor(("a", 1))[0], rows.ceiling(("a", 1))[0]) == (("a", 0), ("a", 255))
+        assert rows.ceiling(("éé", 0)) is None
+        del rows[keys[0]]
+        assert rows.floor(keys[0]) is None
 
     turn_with(shoal.Map(tuple[str, int], int | None))(act)
 
@@ -112,7 +117,10 @@ class Total:
             r"row \['a'\] of 'rows' .*`int`, got `float` - at `\$.count`",
         ),
         (lambda rows: setattr(rows.setdefault("a", Total()), "count", None), "cannot be stored"),
-        (lambda rows: setattr(rows.setdefault("a", Total()), "cuont", 1), "Total has no field 'cuont'"),
+        (
+            lambda rows: setattr(rows.setdefault("a", Total()), "cuont", 1),
+            "Total, which has no field 'cuont'",
+        ),
         (lambda rows: rows.update(a={"cuont": 1}), r"`\$.cuont` is unknown"),
         (lambda rows: rows.get(1), "must be a str"),
         (lambda rows: rows.update({"a" * 2000: Total()}), "exceeds 1,024 bytes"),

@@ -167,7 +167,7 @@ def versioned_codec(version, oldest):
 def test_a_row_is_written_in_each_version_that_has_revert(vector):
     codec = versioned_codec(vector["version"], vector["oldest"])
     value = codec.convert(vector["value"])
-    assert codec.checked(value, codec.encode(value), {}) == bytes.fromhex(vector["bytes"])
+    assert codec.to_row(codec.checked(value), {}) == bytes.fromhex(vector["bytes"])
 
 
 @pytest.mark.parametrize("vector", VECTORS["row_versions"]["reads"], ids=lambda vector: vector["bytes"])

@@ -54,7 +54,13 @@ def first():
 
 def second(migrate=lambda old: Cents(old.dollars * 100), revert=lambda new: Dollars(new.cents // 100)):
     rows = shoal.Version(1, int, migrate=lambda n: migrate(Dollars(n)), revert=revert and to_int(revert))
-    return release({"cents": 0}, [shoal.Version(1, Dollars, migrate=migrate, revert=revert)], Cents, [rows])
+
+    def migrate_state(old):
+        return module.Shop(new.cents) if isinstance(new := migrate(old), Cents) else new
+
+    state = shoal.Version(1, Dollars, migrate=migrate_state, revert=revert)
+    module = release({"cents": 0}, [state], Cents, [rows])
+    return module
 
 
 def to_int(revert):

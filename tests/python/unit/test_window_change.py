@@ -69,7 +69,7 @@ def test_windows_match_a_model(kit_of, seed):
     assert len(reported["second"]) + len(kit.late) == 60
 
 
-def test_a_session_of_a_cpp_module_closes_and_a_hopping_window_is_refused(kit_of):
+def test_sessions_and_hopping_windows_of_a_former_version_close(kit_of):
     def kit_with(*parts):
         kit = kit_of(meter)
         kit.send(meter.item, "a", 1, timestamp=from_ms(0))
@@ -80,5 +80,5 @@ def test_a_session_of_a_cpp_module_closes_and_a_hopping_window_is_refused(kit_of
     meter = version(10, 0, reported)
     kit_with(25, 50, 30, 0, 5).close_windows()
     assert reported["first"] == [(0, 10, [1]), (20, 50, [2])]
-    with pytest.raises(ValueError, match="has hopping windows"):
-        kit_with(20, 30, 30, 10, 0).close_windows()
+    kit_with(20, 30, 20, 10, 0).close_windows()
+    assert reported["first"][2:] == [(0, 10, [1]), (10, 30, [2]), (20, 40, [2])]

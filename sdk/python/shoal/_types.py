@@ -1,0 +1,296 @@
+"""Decodes the values of an annotation.
+
+msgspec does the work for the types that it knows. Any other supported class has a stand-in among those, such
+as `dict[str, int]` for `Counter[str]`, which gives it its stored form and its schema.
+"""
+
+import collections
+import dataclasses
+import functools
+import types
+import typing
+from collections.abc import Callable, Iterator
+from datetime import datetime, timedelta
+from typing import Annotated, Any
+
+import msgspec
+from msgspec import inspect
+
+from ._codec import is_model
+
+NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str, M=datetime, m=timedelta)
+MAPPINGS = (collections.Counter, collections.defaultdict, collections.OrderedDict)
+
+
+def stand_in(hint: Any) -> Any:
+    """Return the annotation that has the stored form of a class which msgspec does not know, or None."""
+    cls, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if cls in MAPPINGS:
+        key, value, *_ = *arguments, Any, Any
+        return types.GenericAlias(dict, (key, int if cls is collections.Counter else value))
+    if cls is collections.deque:
+        return types.GenericAlias(list, arguments or Any)
+    library = getattr(cls, "__module__", "").partition(".")[0]
+    if library == "numpy" and hasattr(cls, "dtype") and cls.__name__ != "ndarray":
+        return NUMPY_KINDS.get(cls().dtype.kind)
+    if library == "pandas":
+        return {"Timestamp": datetime, "Timedelta": timedelta}.get(cls.__name__)
+    return None
+
+
+def with_stand_ins(hint: Any) -> Any:
+    hint = stand_in(hint) or hint
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if origin is Annotated:
+        return Annotated[with_stand_ins(arguments[0]), *arguments[1:]]
+    if origin is None or origin is typing.Literal or not arguments:
+        return hint
+    return (typing.Union if origin is types.UnionType else origin)[tuple(map(with_stand_ins, arguments))]
+
+
+def has_model(hint: Any) -> bool:
+    """Whether pydantic decodes this annotation, as it does `list[Model]` or a union of models."""
+    return is_model(typing.get_origin(hint) or hint) or any(map(has_model, typing.get_args(hint)))
+
+
+@functools.cache
+def adapter_of(hint: Any) -> Any:
+    import pydantic
+
+    return pydantic.TypeAdapter(hint)
+
+
+def _validate(method: Callable[..., Any], data: Any, **options: Any) -> Any:
+    try:
+        return method(data, by_name=True, **options)
+    except ValueError as error:
+        raise msgspec.ValidationError(" ".join(str(error).split())) from None
+
+
+def _empty_value(hint: Any) -> Any:
+    cls = typing.get_origin(hint) or hint
+    return _build(hint, {}) if cls in MAPPINGS else cls()
+
+
+def _build(hint: Any, data: Any, *, strict: bool = True) -> Any:
+    """Make an object of a class that msgspec does not know. This is its `dec_hook`."""
+    cls, stored = typing.get_origin(hint) or hint, stand_in(hint)
+    if stored is None:
+        return _validate(adapter_of(hint).validate_python, data, strict=False) if is_model(cls) else data
+    if stored is datetime and issubclass(cls, datetime) and isinstance(data, str):
+        return cls(data)  # with its nanoseconds
+    value = msgspec.convert(
+        data, stored, str_keys=True, strict=strict, dec_hook=functools.partial(_build, strict=strict)
+    )
+    if cls is collections.defaultdict:
+        kind = typing.get_args(stored)[1]
+        return cls(None if kind is Any else functools.partial(_empty_value, kind), value)
+    return cls(value)
+
+
+def inner_types(info: inspect.Type) -> list[inspect.Type]:
+    """Return the types of which a type directly consists."""
+    inner = [getattr(info, name, None) for name in ("type", "key_type", "value_type", "item_type")]
+    inner += [*getattr(info, "types", ()), *getattr(info, "item_types", ())]
+    return [*filter(None, inner), *(field.type for field in getattr(info, "fields", ()))]
+
+
+def nested_types(info: inspect.Type) -> Iterator[inspect.Type]:
+    """Yield a type, which may be recursive, and all types below it."""
+    seen, waiting = set(), [info]
+    while waiting:
+        if id(one := waiting.pop()) not in seen:
+            seen.add(id(one))
+            yield one
+            waiting += inner_types(one)
+
+
+def is_optional(info: inspect.Type) -> bool:
+    if isinstance(info, inspect.Metadata):
+        return is_optional(info.type)
+    return isinstance(info, inspect.UnionType) and info.includes_none
+
+
+class _Inspector:
+    """Like `msgspec.inspect.type_info`, with stand-ins, and with the fields of pydantic's classes."""
+
+    def __init__(self) -> None:
+        self._structs: dict[Any, inspect.Type] = {}
+
+    def info(self, hint: Any) -> inspect.Type:
+        try:
+            return self._expand(inspect.type_info(with_stand_ins(hint)))
+        except TypeError:
+            if has_model(hint):
+                return inspect.AnyType()  # such as a union of models
+            raise
+
+    def _validated_info(self, hint: Any) -> inspect.Type:
+        try:
+            info = self.info(hint)
+        except TypeError:
+            return inspect.AnyType()
+        return (
+            inspect.AnyType() if any(type(one) is inspect.CustomType for one in nested_types(info)) else info
+        )
+
+    def _model(self, cls: Any) -> inspect.Type:
+        if getattr(cls, "__pydantic_root_model__", False):
+            return self._validated_info(cls.model_fields["root"].annotation)
+        if getattr(cls, "model_config", {}).get("extra") == "allow":
+            return inspect.AnyType()
+        self._structs[cls] = info = inspect.DataclassType(cls, ())
+        info.fields = tuple(
+            inspect.Field(name, name, self._validated_info(field.annotation), field.is_required())
+            for name, field in cls.__pydantic_fields__.items()
+        )
+        return info
+
+    def _expand(self, info: Any) -> inspect.Type:
+        cls = getattr(info, "cls", None)
+        if cls in self._structs:
+            return self._structs[cls]
+        if is_model(cls):
+            adapter_of(cls)  # resolves its forward references now
+            return self._model(cls)
+        if isinstance(info, inspect.CustomType) and stand_in(cls):
+            return self.info(cls)
+        if hasattr(info, "fields"):
+            self._structs[cls] = info
+            for field in info.fields:
+                # msgspec reports a `Counter[str]` without its arguments.
+                is_custom = any(type(one) is inspect.CustomType for one in nested_types(field.type))
+                if is_custom and not typing.get_args(cls):
+                    field.type = self.info(typing.get_type_hints(cls, include_extras=True)[field.name])
+                else:
+                    field.type = self._expand(field.type)
+        for name in ("type", "key_type", "value_type", "item_type", "types", "item_types"):
+            if inner := getattr(info, name, None):
+                setattr(
+                    info,
+                    name,
+                    tuple(map(self._expand, inner)) if type(inner) is tuple else self._expand(inner),
+                )
+        return typing.cast(inspect.Type, info)
+
+
+class _Default:
+    """Replaces the class attribute of a dataclass's default, and copies it to each object that reads it.
+
+    msgspec's decoder sets a missing field only if reading it fails, but its encoder ignores class attributes.
+    A decoded value would therefore be stored or sent without its defaults.
+    """
+
+    def __init__(self, field: inspect.Field) -> None:
+        self.field = field
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        if instance is not None:
+            vars(instance)[self.field.name] = self.field.default
+        return self.field.default
+
+
+def field_names(cls: type) -> list[str]:
+    """Return the fields of a dataclass, a Struct or an attrs class, and none for any other class."""
+    if issubclass(cls, msgspec.Struct):
+        return list(cls.__struct_fields__)
+    fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else getattr(cls, "__attrs_attrs__", ())
+    return [field.name for field in fields]
+
+
+def _set_field(value: Any, name: str, content: object) -> None:
+    (msgspec.structs.force_setattr if isinstance(value, msgspec.Struct) else object.__setattr__)(
+        value, name, content
+    )
+
+
+class Converter:
+    """Decodes into one annotation. Its functions raise DECODE_ERRORS.
+
+    The constructor raises TypeError if no value of some part of the annotation could be decoded.
+    """
+
+    def __init__(self, annotation: Any, user: str) -> None:
+        self.annotation = annotation
+        self.info = _Inspector().info(annotation)
+        # By class and field: a default whose `maxlen` or `default_factory` the field's values get.
+        self._templates: dict[type, dict[str, Any]] = {}
+        self._needs_finish = False
+        self.from_json: Callable[[bytes], Any]
+        self._adapter = adapter_of(annotation) if has_model(annotation) else None
+        if self._adapter:
+            self.from_json = functools.partial(_validate, self._adapter.validate_json)
+            return
+        for one in nested_types(self.info):
+            self._prepare(one, user)
+        self._lenient = msgspec.json.Decoder(
+            annotation, strict=False, dec_hook=functools.partial(_build, strict=False)
+        )
+        self.from_json = decode = msgspec.json.Decoder(annotation, dec_hook=_build).decode
+        if self._needs_finish:
+            self.from_json = lambda json: self._finish(decode(json))
+
+    def from_exact_json(self, json: bytes) -> Any:
+        """Like `from_json`, which is faster, but also accepts all results of `encode_exactly`."""
+        try:
+            return self.from_json(json)
+        except msgspec.ValidationError:
+            if self._adapter or not (b'"NaN"' in json or b'Infinity"' in json):
+                raise
+        return self._finish(self._lenient.decode(json))
+
+    def from_builtins(self, data: object) -> Any:
+        if self._adapter:
+            return _validate(self._adapter.validate_python, data, strict=False)
+        return self._finish(msgspec.convert(data, self.annotation, str_keys=True, dec_hook=_build))
+
+    def _prepare(self, info: inspect.Type, user: str) -> None:
+        if isinstance(info, inspect.DataclassType | inspect.StructType):
+            cls = typing.get_origin(info.cls) or info.cls
+            self._needs_finish |= is_model(cls) and dataclasses.is_dataclass(cls)
+            for field in () if is_model(cls) else info.fields:
+                self._prepare_field(cls, field)
+        elif isinstance(getattr(info, "key_type", None), inspect.BoolType | inspect.TupleType):
+            raise TypeError(f"{user} has a dict whose keys JSON cannot hold: use str, int or a shoal.Map")
+        elif isinstance(info, inspect.CustomType) and info.cls is not object:
+            raise TypeError(
+                f"{user} has the type {info.cls.__name__}, which cannot be decoded: "
+                "use a dataclass, a pydantic model or a built-in type"
+            )
+
+    def _prepare_field(self, cls: type, field: inspect.Field) -> None:
+        if not issubclass(cls, msgspec.Struct) and getattr(cls, field.name, ...) is field.default:
+            setattr(cls, field.name, _Default(field))
+        if isinstance(field.type, inspect.DictType | inspect.ListType):
+            default = field.default if field.default_factory is msgspec.NODEFAULT else field.default_factory()
+            if getattr(default, "maxlen", None) is not None or getattr(default, "default_factory", None):
+                self._templates.setdefault(cls, {})[field.name] = default
+                self._needs_finish = True
+
+    def _finish(self, value: Any) -> Any:
+        """Do in place what msgspec omits: apply the templates, and validate pydantic's dataclasses."""
+        if not self._needs_finish:
+            return value
+        names = field_names(type(value))
+        if is_model(type(value)):
+            self._validate_dataclass(value, names)
+            return value
+        for name, template in self._templates.get(type(value), {}).items():
+            if type(content := getattr(value, name)) is type(template) is collections.deque:
+                _set_field(value, name, collections.deque(content, template.maxlen))
+            elif type(content) is type(template):
+                content.default_factory = template.default_factory
+        parts = value.values() if isinstance(value, dict) else [getattr(value, name) for name in names]
+        for part in value if isinstance(value, list | tuple | set | frozenset | collections.deque) else parts:
+            self._finish(part)
+        return value
+
+    @staticmethod
+    def _validate_dataclass(value: Any, names: list[str]) -> None:
+        if names:
+            given = {name: getattr(value, name) for name in names}
+            # A missing field has its `pydantic.Field` as its value.
+            given = {name: one for name, one in given.items() if type(one).__name__ != "FieldInfo"}
+            valid = _validate(adapter_of(value.__class__).validate_python, given, strict=False)
+            for name in names:
+                _set_field(value, name, getattr(valid, name))

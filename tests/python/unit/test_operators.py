@@ -1,0 +1,195 @@
+"""Goal: hopping windows, sessions, joins, alarms and flows give the right results, each once. Method: random
+input and watermarks, compared with a calculation over all input."""
+
+import collections
+import random
+from datetime import UTC, datetime, timedelta
+
+import pytest
+import shoal
+from shoal._codec import MS, from_ms, to_ms
+
+
+def feed(kit, to, seed, behind=0, count=80):
+    """Returns the time and watermark of each input, whose body is its index."""
+    below, watermark, inputs = random.Random(seed).randrange, 100, []
+    for index in range(count):
+        kit.advance_watermark(watermark := watermark + below(12) * (below(3) == 0))
+        inputs.append((watermark + below(30) - behind, watermark))
+        kit.send(to, "a", index, timestamp=from_ms(inputs[-1][0]))
+    kit.close_windows()
+    return inputs
+
+
+def collector(**shape):
+    """Returns a type, and its final and early results by window."""
+    final, early = {}, {}
+
+    def bounds(window):
+        return to_ms(window.start), to_ms(window.end)
+
+    class Meter(shoal.Entity):
+        windows = shoal.Windows(list[int], **shape)
+
+        @shoal.handler
+        def item(self, ctx, index: int):
+            self.windows.current.append(index)
+
+        @windows.changed
+        def update(self, ctx, window, indexes):
+            early[bounds(window)] = sorted(indexes)
+            assert (window, sorted(indexes)) in [(one, sorted(value)) for one, value in self.windows.items()]
+
+        @windows.replaced
+        def retract(self, ctx, window):
+            del early[bounds(window)]
+
+        @windows.closed
+        def report(self, ctx, window, indexes):
+            assert bounds(window) not in final and to_ms(ctx.event_time) == to_ms(window.end) - 1
+            final[bounds(window)] = sorted(indexes)
+
+    return Meter, final, early
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_hopping_windows(kit_of, seed):
+    below = random.Random(seed).randrange
+    step, offset = 1 + below(9), below(5)
+    size = step + below(20)
+    meter, final, early = collector(size=size * MS, every=step * MS, offset=offset * MS)
+    kit, wanted = kit_of(meter), collections.defaultdict(list)
+    for index, (time, watermark) in enumerate(feed(kit, meter.item, seed, behind=15)):
+        for start in range(time - size + 1, time + 1):
+            if (start - offset) % step == 0 and start + size > watermark:
+                wanted[start, start + size].append(index)
+    assert final == early == wanted
+    assert len(kit.late) == 80 - len({index for indexes in wanted.values() for index in indexes})
+    assert not kit.rows(meter.windows, "a")
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_sessions(kit_of, seed):
+    gap = 1 + seed % 4
+    meter, final, early = collector(gap=gap * MS)
+    kit, sessions = kit_of(meter), []
+    inputs = feed(kit, meter.item, seed, behind=seed % 2 * 5)
+    taken = {index for indexes in final.values() for index in indexes}
+    assert len(taken) + len(kit.late) == 80
+    assert all(time < watermark for index, (time, watermark) in enumerate(inputs) if index not in taken)
+    for time, index in sorted((inputs[index][0], index) for index in taken):
+        if not sessions or time >= sessions[-1][1]:
+            sessions.append([time, 0, []])
+        sessions[-1][1:] = time + gap, sorted([*sessions[-1][2], index])
+    assert final == early == {(start, end): indexes for start, end, indexes in sessions}
+
+
+@pytest.mark.parametrize(("before", "after", "count"), [(0, 5, 80), (3, 0, 80), (-2, 9, 80), (999, 999, 200)])
+def test_a_join(kit_of, before, after, count):
+    results = []
+
+    class Pairs(shoal.Entity):
+        join = shoal.Join(int, str, before=before * MS, after=after * MS)
+
+        @shoal.handler
+        def item(self, ctx, index: int):
+            assert self.join.add_right(str(index)) if index % 2 else self.join.add_left(index)
+
+        @join.matched
+        def both(self, ctx, left, right):
+            results.append((left, int(right), to_ms(ctx.event_time)))
+
+        @join.only_left
+        def left(self, ctx, left):
+            results.append((left,))
+
+        @join.only_right
+        def right(self, ctx, right):
+            results.append((int(right),))
+
+    kit = kit_of(Pairs)
+    times = [time for time, _ in feed(kit, Pairs.item, before, count=count)]
+    pairs = [
+        (left, right, max(times[left], times[right]))
+        for left in range(0, count, 2)
+        for right in range(1, count, 2)
+        if -before <= times[right] - times[left] <= after
+    ]
+    alone = [(index,) for index in range(count) if not any(index in pair[:2] for pair in pairs)]
+    assert sorted(results) == sorted(pairs + alone)
+    assert not kit.rows(Pairs.join, "a")
+
+
+def test_a_bad_shape_is_refused():
+    for shape in (
+        {},
+        {"every": MS, "gap": MS},
+        {"every": 2 * MS, "size": MS},
+        {"gap": -MS},
+        {"every": MS * 1.5},
+    ):
+        with pytest.raises(ValueError):
+            shoal.Windows(int, **shape)
+    with pytest.raises(TypeError, match="need `merge`"):
+        shoal.Windows(dict, gap=MS)
+
+
+def test_an_alarm_and_a_timestamp(kit_of):
+    class Watch(shoal.Entity):
+        @shoal.handler
+        def beat(self, ctx):
+            ctx.set_alarm(ctx.event_time + 10 * MS)
+
+        @shoal.on_alarm
+        def silent(self, ctx):
+            ctx.emit("out", 1)
+            ctx.emit("out", 2, timestamp=datetime(2030, 1, 1, tzinfo=UTC))
+
+    kit = kit_of(Watch)
+    kit.send(Watch.beat, "w", timestamp=from_ms(100))
+    kit.advance_watermark(110)
+    assert not kit.emitted
+    kit.advance_watermark(111)
+    assert kit.timestamps["out"] == [from_ms(110), datetime(2030, 1, 1, tzinfo=UTC)]
+    kit.send(Watch.beat, "w", timestamp=from_ms(100))
+    assert kit.late == [("watch", "w")]
+
+
+def test_flows_and_workers_keep_the_key(kit_of):
+    @shoal.flow(to="out")
+    def large(cents: int) -> int | None:
+        return cents if cents > 100 else None
+
+    @shoal.flow(to="out", format="text")
+    def words(line: str):
+        yield from line.split()
+
+    class Worker(shoal.Entity):
+        @shoal.on_start
+        def start(self, ctx):
+            ctx.remind(self.tick, every=timedelta(hours=1))
+
+        @shoal.on_reminder
+        def tick(self, ctx):
+            ctx.emit("out", "tick")
+
+        @shoal.handler
+        def order(self, ctx):
+            ctx.ask("prices.get", "p", then=self.priced, parallelism=4)
+
+        @shoal.on_reply
+        def priced(self, ctx, price: int):
+            ctx.emit("out", price)
+
+    kit = kit_of(large, words, Worker, external={"prices.get": lambda *_: 7})
+    for to, key, body in (
+        (large, "a", 5),
+        (large, "b", 500),
+        (words, None, "x y"),
+        (Worker.order, "c", None),
+    ):
+        kit.send(to, key, body, worker=0)
+    kit.start(Worker)
+    kit.advance(timedelta(hours=1))
+    assert kit.emitted["out"] == [("b", 500), (None, "x"), (None, "y"), ("c", 7), ("0", "tick")]
+    assert large(101) == 101
