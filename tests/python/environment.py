@@ -26,8 +26,10 @@ def activate(*packages):
     script = '"$1" -m venv "$0" && shift && "$0/bin/pip" install --quiet "$@"'
     python = requirements.fetched(name, lambda folder: ["sh", "-c", script, folder, *words]) / "bin/python"
     package = pathlib.Path(os.environ["SHOAL_PYTHON_BRIDGE"]).absolute().parent
-    code = "import json, sys, shoal_launcher; print(json.dumps(shoal_launcher.variables(sys.argv[1])))"
-    variables = subprocess.check_output([python, "-B", "-c", code, package], cwd=SDK)
+    code = "import json, sys, shoal_launcher as launcher\n"
+    code += "print(json.dumps(launcher.variables(sys.argv[1]) | launcher.conda_variables(sys.argv[2])))"
+    program = os.environ.get("SHOAL_BINARY", "true")
+    variables = subprocess.check_output([python, "-B", "-c", code, package, program], cwd=SDK)
     os.environ.update(json.loads(variables), PYTHONPATH=str(package.parent))
     return python
 

@@ -79,7 +79,7 @@ class Debuggers(unittest.TestCase):
     def test_debugpy(self):
         port, numbers, messages = free_port(), itertools.count(1), []
         self.start("--debugpy", str(port))
-        link = self.enterContext(socket.create_connection(("127.0.0.1", port), 120).makefile("rwb"))
+        link = self.enterContext(socket.create_connection(("127.0.0.1", port), 120)).makefile("rwb")
 
         def receive(**wanted):
             while not (found := [one for one in messages if wanted.items() <= one.items()]):

@@ -46,9 +46,22 @@ def _to_sent(value: Any) -> Any:
     return _to_stored(value)
 
 
+def _unset_nones(model: Any) -> dict[str, Any]:
+    """Return the fields to leave out, so that `exclude_unset` still tells an absent value from a null."""
+    found: dict[str, Any] = {}
+    for name, value in vars(model).items():
+        if value is None and name not in model.model_fields_set and name in type(model).model_fields:
+            if type(model).model_fields[name].default is None:
+                found[name] = True
+        elif hasattr(value, "model_fields_set") and not hasattr(value, "root"):
+            found[name] = _unset_nones(value)
+    return found
+
+
 def _to_stored(value: Any) -> Any:
     if hasattr(value, "model_dump"):
-        return value.model_dump(mode="json", by_alias=False, round_trip=True)
+        exclude = None if hasattr(value, "root") else _unset_nones(value)
+        return value.model_dump(mode="json", by_alias=False, round_trip=True, exclude=exclude)
     if isinstance(value, deque):
         return list(value)
     if type(plain := to_plain(value)) is not type(value):
@@ -69,12 +82,16 @@ def to_builtins(value: object) -> Any:
     return msgspec.to_builtins(value, str_keys=True, builtin_types=(bytes,), enc_hook=_to_stored)
 
 
-def encode_exactly(value: object) -> bytes:
-    """Like `encode_stored`, but writes "NaN", "Infinity" and "-Infinity", as the JSON of Protobuf does."""
+def encode_exactly(value: object, *, quote: bytes = b'"') -> bytes:
+    """Like `encode_stored`, but writes "NaN", "Infinity" and "-Infinity", as the JSON of Protobuf does.
+
+    Without the `quote`, they are the words of `json.dumps`, which need no annotation, but are not JSON.
+    """
 
     def spell(data: Any) -> Any:
         if type(data) is float and not math.isfinite(data):
-            return "NaN" if math.isnan(data) else "Infinity" if data > 0 else "-Infinity"
+            word = b"NaN" if math.isnan(data) else b"Infinity" if data > 0 else b"-Infinity"
+            return msgspec.Raw(quote + word + quote)
         if isinstance(data, dict):
             return {key: spell(one) for key, one in data.items()}
         return list(map(spell, data)) if isinstance(data, list | tuple) else data

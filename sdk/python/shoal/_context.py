@@ -40,7 +40,12 @@ class Schedule(TypedDict, total=False):
 
 def encode_for(to: Address, body: object) -> tuple[int, bytes | None]:
     """Encode a message's body. Another module gets plain JSON, since it may not be written in Python."""
-    return encode_body(body) if isinstance(to, str) else encode_message(getattr(to, "_format", "json"), body)
+    if isinstance(to, str):
+        return encode_body(body)
+    codec, encoded = encode_message(getattr(to, "_format", "json"), body)
+    if parameter := getattr(to, "_body", None):
+        parameter.check_sent(body, encoded)
+    return codec, encoded
 
 
 def split_address(to: Address) -> tuple[str, str]:

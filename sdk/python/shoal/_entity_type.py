@@ -20,7 +20,7 @@ from ._operator import Operator, report_inputs
 from ._row_keys import decode_parts
 from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
 from ._turn import JSON, Turn
-from ._types import Converter
+from ._types import Converter, nested_types
 
 # Takes the turn, the state or None for a new entity, and the input. Returns the new state.
 TurnFunction = Callable[[Turn, bytes | None, Any], bytes]
@@ -54,8 +54,12 @@ def decode_settings(json: bytes, annotation: Any, table: str) -> Any:
     data = msgspec.json.decode(json)
     with undecodable(f"{table}: "):
         converter = Converter(annotation, "a setting")
-        for path in split_unknown(converter.info, data):
-            raise ValueError(f"there is no setting '{'.'.join(path)}'")
+        classes: list[Any] = [getattr(one, "cls", None) for one in nested_types(converter.info)]
+        models = [cls for cls in classes if hasattr(cls, "model_fields")]
+        aliases = {field.alias for cls in models for field in cls.model_fields.values()}
+        for path in split_unknown(converter.info, msgspec.json.decode(json) if models else data):
+            if path[-1] not in aliases:
+                raise ValueError(f"there is no setting '{'.'.join(path)}'")
         return converter.from_builtins(data)
 
 

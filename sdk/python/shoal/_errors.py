@@ -1,6 +1,10 @@
 """The ABI's statuses, and the exceptions that stand for them."""
 
 import enum
+from collections.abc import Callable
+from typing import ClassVar
+
+import msgspec
 
 
 class Status(enum.IntEnum):
@@ -32,6 +36,21 @@ class Retry(Exception):
 
 class DecodeError(ValueError):
     """A message or a stored state does not match its type."""
+
+
+class Unfaithful(msgspec.ValidationError):
+    """A part of a value would change. `path` leads to that part."""
+
+    # A host replaces this. It decides whether the calling module may go on nevertheless.
+    is_tolerated: ClassVar[Callable[["Unfaithful"], bool]] = staticmethod(lambda _: False)
+
+    def __init__(self, problem: str, *, loses_data: bool = False) -> None:
+        super().__init__(problem)
+        self.loses_data = loses_data
+        self.path = ""
+
+    def __str__(self) -> str:
+        return f"`${self.path}` {self.args[0]}"
 
 
 class AskError(Exception):

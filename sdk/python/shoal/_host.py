@@ -22,7 +22,7 @@ import msgspec
 from . import _bridge, _debugging, _metrics, _round_trip, _schemas, _types
 from ._context import Context
 from ._entity_type import EntityType, decode_settings, entity_types
-from ._errors import DecodeError, Retry, Status
+from ._errors import DecodeError, Retry, Status, Unfaithful
 from ._hooks import add_hook, take_hooks
 from ._importer import Importer, calling_importer, importer_of
 from ._manifest import Manifest
@@ -64,7 +64,11 @@ class Generation:
         with open(f"{directory}/python.json", "rb") as file:
             self.manifest = msgspec.json.decode(file.read(), type=Manifest)
         self.timeout_ms = decode_settings(config, ModuleSettings, "the module's config").turn_timeout_ms()
-        self.importer = Importer(f"{directory}/app/", self.manifest.modules + self.manifest.vendored)
+        self.importer = Importer(
+            f"{directory}/app/",
+            self.manifest.modules + self.manifest.vendored,
+            self.manifest.id or self.manifest.main,
+        )
         self.importer.locate, self.importer.adapt = _debugging.source_of, _adapt
         self.capsule = capsule  # identifies the generation to the bridge
         self.types: list[EntityType] = []
@@ -91,9 +95,7 @@ class Generation:
             return step()
         except Exception as error:
             is_second = any(
-                one.types and one.manifest.main == self.manifest.main
-                for one in _generations
-                if one is not self
+                one.types and one.importer.id == self.importer.id for one in _generations if one is not self
             )
             if is_second and not isinstance(error, SyntaxError | NameError | ModuleNotFoundError):
                 error.add_note(CONFLICT_ADVICE)
@@ -180,13 +182,13 @@ def _calling_generation() -> Generation | None:
     return next((one for one in _generations[:] if getattr(one, "importer", 0) is importer), None)
 
 
-def _is_tolerated(change: _round_trip.Unfaithful) -> bool:
+def _is_tolerated(change: Unfaithful) -> bool:
     generation = _calling_generation()
     if generation is None or generation.manifest.is_strict or change.loses_data:
         return False
     generation.warn_once(
         re.sub(r"\d+", "", change.path),
-        f"a stored value {change}; this fails the turn once the module is packed again",
+        f"{change}; this is an error once the module is packed again",
     )
     return True
 
@@ -261,7 +263,7 @@ def _run_watchdog() -> None:
             _bridge.interrupt_overdue(TurnTimeout, clock_ms)
 
 
-_round_trip.is_tolerated = _is_tolerated
+Unfaithful.is_tolerated = _is_tolerated
 # A lane releases the GIL after each turn. With the default of 5 ms, any busy thread would starve it.
 sys.setswitchinterval(50e-6)
 # The interpreter is never finalized, so nothing else would flush `print`. Whole lines are written even with

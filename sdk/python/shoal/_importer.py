@@ -97,8 +97,9 @@ class _Loader(SourceFileLoader):
 class Importer(_Source):
     """The modules of one generation, whose top-level `names` are in `directory`."""
 
-    def __init__(self, directory: str, names: Sequence[str]) -> None:
+    def __init__(self, directory: str, names: Sequence[str], id: str) -> None:
         super().__init__()
+        self.id = id  # the module's
         self.directory = directory  # ends with a slash
         self.builtins = vars(builtins) | {"__import__": self._import, "__importer__": self}
         # Returns the path that a debugger knows a file by, if it has one.
@@ -196,7 +197,9 @@ def _source_of(name: str) -> _Source:
             return source
     if calling_importer() or _installed.has(name):
         return _installed
-    return next((one for one in _importers[:] if one.has(name)), _installed)
+    # On a library's thread, the name is missing if it would be a guess whose file is meant.
+    owners = [one for one in _importers[:] if one.has(name)]
+    return owners[0] if len({one.id for one in owners}) == 1 else _installed
 
 
 class _Proxy(ModuleType):

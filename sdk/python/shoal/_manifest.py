@@ -12,6 +12,7 @@ class Manifest(msgspec.Struct):
     requires: dict[str, str]
     # False for a bundle of 0.2.0, which may store values that come back with another class.
     is_strict: bool = False
+    id: str = ""  # the module's; 0.2.0 did not write it
 
     def check_environment(self) -> None:
         for name, wanted in self.requires.items():

@@ -71,7 +71,7 @@ def encode_message(format: Format, body: object) -> tuple[int, bytes | None]:
     if isinstance(body, bytes):
         return BYTES, body
     if format == "json":
-        return JSON, None if body is None else encode_exactly(body)
+        return JSON, None if body is None else encode_exactly(body, quote=b"")
     if format == "text" and isinstance(body, str):
         return BYTES, body.encode()
     if body is None:
@@ -128,6 +128,14 @@ class Parameter:
                 raise error from None
         return self.converter.from_builtins(data)
 
+    def check_sent(self, value: object, body: bytes | None) -> None:
+        """Raise TypeError if pydantic would make another value of a message. A dict may stand for a model."""
+        if body and self.codec != BYTES and self.converter.has_models and not isinstance(value, dict | bytes):
+            try:
+                check_round_trip(value, self.decode(body))
+            except DECODE_ERRORS as error:
+                raise TypeError(f"the message would not arrive as it is: {error}") from None
+
     def has_method(self, name: str) -> bool:
         return bool(self.classes) and all(inspect.isfunction(getattr(one, name, 0)) for one in self.classes)
 
@@ -159,6 +167,7 @@ class Method:
             format: Any = None if use == "data" else getattr(function, "_format", "json")
             self.parameters.append(Parameter(hint, user, one.default, format))
         self.optional = self.parameters[-1] if len(self.parameters) > required else None
+        vars(function)["_body"] = self.optional
         self.result = hints.get("return", Any)
         try:
             Converter(self.result, "the reply")
@@ -181,7 +190,7 @@ class Method:
             if data is not None:
                 raise TypeError(f"{self.place} has no parameter for `data`")
             return b""
-        payload = b"" if data is None else encode_exactly(data)
+        payload = b"" if data is None else encode_exactly(data, quote=b"")
         try:
             decoded = self.optional.decode(payload)
             if data is not None:

@@ -156,7 +156,12 @@ def top_level_modules(files: dict[str, bytes]) -> list[str]:
 def make_bundle(project: Project) -> bytes:
     requires, vendored = project.dependencies()
     manifest = Manifest(
-        project.main, top_level_modules(project.files), top_level_modules(vendored), requires, is_strict=True
+        project.main,
+        top_level_modules(project.files),
+        top_level_modules(vendored),
+        requires,
+        is_strict=True,
+        id=project.id,
     )
     entries = {f"data/app/{name}": data for name, data in sorted((vendored | project.files).items())}
     entries["data/python.json"] = msgspec.json.encode(manifest)

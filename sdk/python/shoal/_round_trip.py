@@ -7,43 +7,27 @@ its built-in equivalent.
 import functools
 import marshal
 from collections import defaultdict, deque
-from collections.abc import Callable
 from datetime import datetime, time
 from decimal import Decimal
 from typing import Any
 
-import msgspec
-
 from ._codec import is_model, to_plain
+from ._errors import Unfaithful
 from ._types import field_names
 
 # marshal writes these exactly, with the classes of their elements, and much faster than Python compares them.
 CONTAINERS = frozenset({list, dict, tuple, set, frozenset})
 SCALARS = frozenset({int, float, str, bool, bytes, type(None)})
+TEMPLATE_ADVICE = "make it a field of an entity or a dataclass, whose default has the same one"
 ADVICE = {
     "Counter": "annotate it as a Counter[...]",
     "defaultdict": "annotate it as a defaultdict[..., ...]",
     "OrderedDict": "annotate it as an OrderedDict[..., ...]",
     "deque": "annotate it as a deque[...]",
+    "float": "NaN and infinity need the annotation float",
     "ndarray": "store its .tolist()",
     "Series": "store its .tolist()",
 }
-
-
-class Unfaithful(msgspec.ValidationError):
-    """A part of a value would change. `path` leads to that part."""
-
-    def __init__(self, problem: str, *, loses_data: bool = False) -> None:
-        super().__init__(problem)
-        self.loses_data = loses_data
-        self.path = ""
-
-    def __str__(self) -> str:
-        return f"`${self.path}` {self.args[0]}"
-
-
-# A host replaces this. It decides whether the calling module may store such a value nevertheless.
-is_tolerated: Callable[[Unfaithful], bool] = lambda _: False  # noqa: E731
 
 
 def check_round_trip(before: Any, after: Any) -> None:
@@ -51,7 +35,7 @@ def check_round_trip(before: Any, after: Any) -> None:
     try:
         _compare(before, after)
     except Unfaithful as error:
-        if not is_tolerated(error):
+        if not Unfaithful.is_tolerated(error):
             raise
 
 
@@ -75,6 +59,8 @@ def _compare(before: Any, after: Any) -> None:
 
 
 def _changed(before: object, after: object) -> Unfaithful:
+    if repr(before) == repr(after):
+        return Unfaithful(f"is a {type(before).__name__}, whose content would be lost: store a plain value")
     return Unfaithful(f"is {before!r:.80}, but would come back as {after!r:.80}")
 
 
@@ -87,7 +73,10 @@ def _compare_converted(before: Any, after: Any) -> None:
         _compare(plain, after)
     else:
         name, other = type(before).__name__, type(after).__name__
-        advice = ADVICE.get(name, f"annotate it with its class, or convert it to {other}")
+        advice = ADVICE.get(
+            name if name != "float" or other == "str" else "",
+            f"annotate it with its class, or convert it to {other}",
+        )
         loses_data = isinstance(before, str) != isinstance(after, str)
         raise Unfaithful(
             f"has the class {name}, but would come back as {other}: {advice}", loses_data=loses_data
@@ -103,11 +92,11 @@ def _are_identical(before: Any, after: Any) -> bool:
 
 def _compare_elements(before: Any, after: Any) -> None:
     if isinstance(before, deque) and before.maxlen != after.maxlen:
-        raise Unfaithful("would lose its maxlen: give the field's default the same one, or use a shoal.Deque")
+        raise Unfaithful(f"would lose its maxlen: {TEMPLATE_ADVICE}, or use a shoal.Deque")
     if isinstance(before, defaultdict) and before.default_factory is not after.default_factory:
         made = [one.default_factory and one.default_factory() for one in (before, after)]
         if type(made[0]) is not type(made[1]) or made[0] != made[1]:
-            raise Unfaithful("would lose its default_factory: give the field's default the same one")
+            raise Unfaithful(f"would lose its default_factory: {TEMPLATE_ADVICE}")
     if len(before) != len(after):
         raise Unfaithful("would lose elements: annotate their type, and that of any keys", loses_data=True)
     if isinstance(before, set | frozenset):

@@ -13,7 +13,7 @@ from ._entity_type import EntityType
 from ._row_keys import INT64, TIME
 from ._stored import STRUCTS, removed_fields
 from ._turn import BYTES
-from ._types import Converter, adapter_of, has_model, is_optional, nested_types, stand_in, with_stand_ins
+from ._types import Converter, adapter_of, is_optional, stand_in, with_stand_ins
 from ._versions import Versions
 
 KEY_SHAPES: dict[type, Any] = {int: INT64, str: {"kind": "string"}, datetime: TIME}
@@ -50,9 +50,7 @@ def message_schemas(types: list[EntityType]) -> bytes:
         return msgspec.json.schema(stand_in(cls)) if stand_in(cls) else {"title": cls.__name__}
 
     for entry, part, hint in wanted:
-        if any(
-            is_model(getattr(one, "cls", None)) for one in nested_types(Converter(hint, part).info)
-        ) or has_model(hint):
+        if Converter(hint, part).has_models:
             with contextlib.suppress(TypeError, RuntimeError):  # pydantic does not know a msgspec.Struct
                 entry[part] = model_schema(hint, part)
     wanted = [(entry, part, hint) for entry, part, hint in wanted if part not in entry]

@@ -139,11 +139,10 @@ class StateCodec:
         return self._check(value, exact)
 
     def _check(self, value: object, stored: bytes) -> bytes:
-        decoded = self.decode(stored)
-        # A field may hold an object of another class than it declares.
+        check_round_trip(value, decoded := self.decode(stored))
+        # A tolerated object of another class may have more fields.
         if self._has_structs and encode_stored(decoded) != stored:
             refuse_unknown(self.unknown_in(stored))
-        check_round_trip(value, decoded)
         return stored
 
     def decode_whole(self, stored: bytes) -> Any:

@@ -17,6 +17,7 @@ import msgspec
 from msgspec import inspect
 
 from ._codec import is_model
+from ._errors import Unfaithful
 
 NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str, M=datetime, m=timedelta)
 MAPPINGS = (collections.Counter, collections.defaultdict, collections.OrderedDict)
@@ -49,8 +50,13 @@ def with_stand_ins(hint: Any) -> Any:
 
 
 def has_model(hint: Any) -> bool:
-    """Whether pydantic decodes this annotation, as it does `list[Model]` or a union of models."""
-    return is_model(typing.get_origin(hint) or hint) or any(map(has_model, typing.get_args(hint)))
+    """Whether pydantic decodes this annotation, as it does `list[Model]` or `PositiveInt`."""
+    is_constraint = type(hint).__module__.partition(".")[0] in ("pydantic", "annotated_types")
+    return (
+        is_constraint
+        or is_model(typing.get_origin(hint) or hint)
+        or any(map(has_model, typing.get_args(hint)))
+    )
 
 
 @functools.cache
@@ -95,14 +101,14 @@ def inner_types(info: inspect.Type) -> list[inspect.Type]:
     return [*filter(None, inner), *(field.type for field in getattr(info, "fields", ()))]
 
 
-def nested_types(info: inspect.Type) -> Iterator[inspect.Type]:
+def nested_types(info: inspect.Type, *, enters_models: bool = True) -> Iterator[inspect.Type]:
     """Yield a type, which may be recursive, and all types below it."""
     seen, waiting = set(), [info]
     while waiting:
         if id(one := waiting.pop()) not in seen:
             seen.add(id(one))
             yield one
-            waiting += inner_types(one)
+            waiting += inner_types(one) if enters_models or not is_model(getattr(one, "cls", 0)) else ()
 
 
 def is_optional(info: inspect.Type) -> bool:
@@ -204,6 +210,21 @@ def _set_field(value: Any, name: str, content: object) -> None:
     )
 
 
+def _check_constraints(cls: type, name: str) -> None:
+    def has_constraint(hint: Any) -> bool:
+        parts = typing.get_args(hint)
+        return any(map(has_constraint, parts)) if parts else has_model(hint) and not is_model(hint)
+
+    if has_constraint(typing.get_type_hints(cls, include_extras=True).get(name)):
+        problem = Unfaithful(
+            f"has a constraint of pydantic that {cls.__name__} cannot apply: "
+            "put the field into a pydantic model, or use msgspec.Meta"
+        )
+        problem.path = f".{name}"
+        if not Unfaithful.is_tolerated(problem):
+            raise TypeError(str(problem))
+
+
 class Converter:
     """Decodes into one annotation. Its functions raise DECODE_ERRORS.
 
@@ -212,20 +233,27 @@ class Converter:
 
     def __init__(self, annotation: Any, user: str) -> None:
         self.annotation = annotation
-        self.info = _Inspector().info(annotation)
+        try:
+            self.info = _Inspector().info(annotation)
+        except TypeError as error:
+            raise TypeError(
+                f"{user} cannot be decoded: {error}; a union of models needs a pydantic.RootModel"
+            ) from None
         # By class and field: a default whose `maxlen` or `default_factory` the field's values get.
         self._templates: dict[type, dict[str, Any]] = {}
         self._needs_finish = False
+        self.has_models = has_model(annotation) or any(
+            is_model(getattr(one, "cls", 0)) for one in nested_types(self.info)
+        )
         self.from_json: Callable[[bytes], Any]
         self._adapter = adapter_of(annotation) if has_model(annotation) else None
         if self._adapter:
             self.from_json = functools.partial(_validate, self._adapter.validate_json)
             return
-        for one in nested_types(self.info):
+        for one in nested_types(self.info, enters_models=False):
             self._prepare(one, user)
-        self._lenient = msgspec.json.Decoder(
-            annotation, strict=False, dec_hook=functools.partial(_build, strict=False)
-        )
+        lenient_hook = functools.partial(_build, strict=False)
+        self._lenient = msgspec.json.Decoder(annotation, strict=False, dec_hook=lenient_hook)
         self.from_json = decode = msgspec.json.Decoder(annotation, dec_hook=_build).decode
         if self._needs_finish:
             self.from_json = lambda json: self._finish(decode(json))
@@ -249,6 +277,7 @@ class Converter:
             cls = typing.get_origin(info.cls) or info.cls
             self._needs_finish |= is_model(cls) and dataclasses.is_dataclass(cls)
             for field in () if is_model(cls) else info.fields:
+                _check_constraints(cls, field.name)
                 self._prepare_field(cls, field)
         elif isinstance(getattr(info, "key_type", None), inspect.BoolType | inspect.TupleType):
             raise TypeError(f"{user} has a dict whose keys JSON cannot hold: use str, int or a shoal.Map")

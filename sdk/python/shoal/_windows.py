@@ -4,6 +4,7 @@ The C++ SDK's detail/window_panes.hpp explains panes, bookmarks and shifts. This
 """
 
 import functools
+import operator
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from datetime import datetime, timedelta
@@ -97,11 +98,24 @@ class Input(NamedTuple):
     replaced: list[Window]
 
 
-def _merge(earlier: Any, later: Any) -> Any:
-    if hasattr(earlier, "merge") or isinstance(earlier, set | Counter):
-        (getattr(earlier, "merge", None) or earlier.update)(later)
-        return earlier
-    return earlier + later
+def _merge_by_method(earlier: Any, later: Any) -> Any:
+    result = earlier.merge(later) if hasattr(earlier, "merge") else earlier.update(later)
+    return earlier if result is None else result
+
+
+def _merge_function(
+    empty: object, given: Callable[[Any, Any], Any] | None
+) -> Callable[[Any, Any], Any] | None:
+    def checked(earlier: Any, later: Any) -> Any:
+        if given and (result := given(earlier, later)) is not None:
+            return result
+        raise TypeError("`merge` must return the combined value")
+
+    if given:
+        return checked
+    if hasattr(empty, "merge") or isinstance(empty, set | Counter):
+        return _merge_by_method
+    return operator.add if hasattr(empty, "__add__") and not isinstance(empty, tuple | bool) else None
 
 
 class Windows(Operator, Generic[V]):
@@ -112,8 +126,8 @@ class Windows(Operator, Generic[V]):
     - With `gap`, a window lasts from its first input until that long after its last (a session).
 
     Each value starts as `value()`. Hopping windows and sessions combine partial values with `merge(earlier,
-    later)`, which returns the result. It defaults to the value's method `merge(later)`, which changes it in
-    place; to the union of sets; or else to `+`, so it must be given for a minimum, for example.
+    later)`, which returns the result. It defaults to the value's method `merge(later)`, which returns it or
+    works in place; to the union of sets; or else to `+`, so it must be given for a minimum, for example.
 
     Input arrives in any order, so the aggregate should be commutative and associative. The object is true
     while a window is open. The rules of `Map` apply.
@@ -145,10 +159,10 @@ class Windows(Operator, Generic[V]):
             raise ValueError(
                 "windows need a positive `gap`, or a positive `every` and a `size` of 1 to 20,000 times that"
             )
-        self._value_type, self._merge, self._callbacks = value, merge or _merge, {}
+        self._value_type, self._callbacks = value, {}
         empty = self._new_value()  # refuses a field without a default
-        can_merge = merge or isinstance(empty, set) or hasattr(empty, "merge") or hasattr(empty, "__add__")
-        if self._grid.size != self._grid.step and not can_merge:
+        self._merge: Any = _merge_function(empty, merge)
+        if self._grid.size != self._grid.step and not self._merge:
             raise TypeError(
                 f"hopping windows and sessions need `merge`, or a method {type(empty).__name__}.merge"
             )
@@ -243,6 +257,10 @@ class Windows(Operator, Generic[V]):
         """Return the parts of a window's value. Those of a hopping window are copies."""
         if not window.first.grid.overlaps:
             return [self._value_of(window.first.row)]
+        if not self._merge:
+            raise TypeError(
+                f"'{self._name}' has open hopping windows, and needs `merge` until they have closed"
+            )
         return [self._copy_of(pane.row) for pane in self._panes_in(window) if pane.counts_in(window)]
 
     def _copy_of(self, row: Row) -> Any:

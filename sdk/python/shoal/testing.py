@@ -12,7 +12,7 @@ import msgspec
 
 from ._codec import MS, Id, decode_text, encode, encode_body, encode_id, from_ms, to_ms
 from ._collection import Collection
-from ._context import Address, encode_for, split_address
+from ._context import Address, split_address
 from ._entity import Entity
 from ._entity_type import (
     ALARM_TURN,
@@ -25,6 +25,7 @@ from ._entity_type import (
 )
 from ._errors import AskError, EffectError, Status
 from ._hooks import hooks_beside
+from ._method import encode_message
 from ._simulated_turn import Input, SimulatedTurn, Stored
 from ._turn import JSON
 from ._types import Converter
@@ -251,12 +252,8 @@ class Kit:
         type_name, message = split_address(to)
         if type_name not in self._types or message not in self._types[type_name].messages:
             raise LookupError(f"the module has no handler {type_name}.{message}")
-        return Input(
-            type_name,
-            encode_id(id),
-            message,
-            encode_for(self._types[type_name].messages[message].function, body)[1],
-        )
+        format: Any = getattr(self._types[type_name].messages[message].function, "_format", "json")
+        return Input(type_name, encode_id(id), message, encode_message(format, body)[1])
 
     def _deliver(self, first: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
         reply = self._run(first, stored)

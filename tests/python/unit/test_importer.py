@@ -26,13 +26,15 @@ def run(code):
 def generation(tmp_path):
     importers = []
 
-    def load(**files):
+    def load(id="scoring", **files):
         folder = tmp_path / str(len(importers))
         for name, text in {"scoring": MAIN, **files}.items():
             path = folder / (name.replace("__", "/", 1) + ".py")
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
-        importers.append(Importer(f"{folder}/", ["scoring", *(name.partition("__")[0] for name in files)]))
+        importers.append(
+            Importer(f"{folder}/", ["scoring", *(name.partition("__")[0] for name in files)], id)
+        )
         return importers[-1].module("scoring")
 
     yield load
@@ -69,7 +71,9 @@ def test_libraries_find_the_callers_modules(generation):
 
 
 def test_another_modules_file_is_not_found(generation):
-    first, second = generation(secret="N = 1"), generation()
+    first, second = generation(secret="N = 1"), generation("other")
+    with pytest.raises((ModuleNotFoundError, AttributeError, pickle.UnpicklingError)):
+        pickle.loads(first.run("pickle.dumps(Model())"))  # as on a pool's thread
     assert first.run("__import__('secret').N") == 1
     for code in ("__import__('secret')", "importlib.import_module('secret').N"):
         with pytest.raises((ModuleNotFoundError, AttributeError)):

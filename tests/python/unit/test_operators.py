@@ -2,6 +2,7 @@
 input and watermarks, compared with a calculation over all input."""
 
 import collections
+import dataclasses
 import random
 from datetime import UTC, datetime, timedelta
 
@@ -130,8 +131,41 @@ def test_a_bad_shape_is_refused():
     ):
         with pytest.raises(ValueError):
             shoal.Windows(int, **shape)
-    with pytest.raises(TypeError, match="need `merge`"):
-        shoal.Windows(dict, gap=MS)
+    for value in (dict, bool, tuple):
+        with pytest.raises(TypeError, match="need `merge`"):
+            shoal.Windows(value, gap=MS)
+
+
+@dataclasses.dataclass
+class Tally:
+    count: int = 0
+
+    def merge(self, later):
+        return Tally(self.count + later.count)
+
+
+def test_the_result_of_merge_counts(kit_of):
+    def totals(**options):
+        class Meter(shoal.Entity):
+            windows = shoal.Windows(Tally, size=2 * MS, every=MS, **options)
+
+            @shoal.handler
+            def item(self, ctx):
+                self.windows.current.count += 1
+
+            @windows.closed
+            def report(self, ctx, window, tally):
+                ctx.emit("out", tally.count)
+
+        kit = kit_of(Meter)
+        for time in (10, 11):
+            kit.send(Meter.item, "a", timestamp=from_ms(time))
+        kit.close_windows()
+        return [count for _, count in kit.emitted["out"]]
+
+    assert totals() == [1, 2, 1]
+    with pytest.raises(TypeError, match="must return"):
+        totals(merge=lambda *_: None)
 
 
 def test_an_alarm_and_a_timestamp(kit_of):

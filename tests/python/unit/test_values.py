@@ -356,3 +356,44 @@ def test_formats(kit_of):
     for to in (Reader.text, Reader.packed, Reader.custom):
         with pytest.raises(shoal.DecodeError):
             kit.send(to, "r", b"\xc1")
+
+
+class Patch(pydantic.BaseModel):
+    name: str | None = None
+    age: int | None = pydantic.Field(None, alias="Age")
+    secret: pydantic.SecretStr | None = None
+
+
+def test_a_tell_arrives_as_it_was_sent_or_fails(kit_of):
+    class Relay(shoal.Entity, settings=Patch):
+        @shoal.handler
+        def patch(self, ctx, patch: Patch):
+            ctx.emit("out", patch.model_dump(mode="json", exclude_unset=True))
+            if ctx.record:
+                ctx.tell(Relay.patch, "other", patch)
+                ctx.tell(Relay.untyped, "other", {"age": ctx.settings.age, "x": math.inf})
+
+        @shoal.handler
+        def untyped(self, ctx, body: dict):
+            ctx.emit("out", str(body))
+
+    kit = kit_of(Relay, settings={Relay: {"Age": 7}})
+    kit.send(Relay.patch, "r", {"Age": None})
+    assert [value for _, value in kit.emitted["out"]] == [{"age": None}] * 2 + ["{'age': 7, 'x': inf}"]
+    with pytest.raises(TypeError, match=r"\$.secret` is a SecretStr, whose content would be lost"):
+        kit.send(Relay.patch, "r", {"secret": "hunter2"})
+
+
+def test_a_constraint_of_pydantic_is_applied_or_refused(kit_of):
+    class Stock(shoal.Entity):
+        @shoal.handler
+        def add(self, ctx, count: pydantic.PositiveInt): ...
+
+    with pytest.raises(shoal.DecodeError, match="greater than 0"):
+        kit_of(Stock).send(Stock.add, "s", -1)
+    with pytest.raises(TypeError, match=r"\$.value` has a constraint of pydantic"):
+        holder(kit_of, pydantic.PositiveInt, default=1)
+    with pytest.raises(TypeError, match="needs a pydantic.RootModel"):
+        holder(kit_of, Payment | Limits)
+    turn, either = holder(kit_of, pydantic.RootModel[Payment | Limits]), pydantic.RootModel[Payment | Limits]
+    turn(lambda entity: setattr(entity, "value", either(Payment(cents=1))))
