@@ -12,6 +12,10 @@ persistence:
 zones:
   spread: DoNotSchedule
 
+# Add Prometheus, and your clients in other namespaces, to networkPolicy.clients.
+networkPolicy:
+  enabled: true
+
 config:
   journal:
     kafka_replication_factor: 3

@@ -4,6 +4,7 @@
 image:
   repository: localhost/shoal  # the stock image in your registry; your modules need not be in it
   tag: ""                      # default: the chart's appVersion
+  digest: ""                   # sha256:HEX pins the image, whatever the tag refers to
   pullPolicy: IfNotPresent
   pullSecrets: []              # names of Secrets
 
@@ -12,8 +13,12 @@ kafka:
 
 replicas: 3
 
+fullnameOverride: ""  # the name of the StatefulSet, and the beginning of all others; default: RELEASE-shoal
+commonLabels: {}      # for all objects and pods
+
 # Any settings of the hosts, with the sections and keys of docs/reference/configuration.md. They override
 # the chart's, such as cluster.name and journal.kafka_topic_prefix. A change replaces the pods.
+# The ports, the probes and the grace period follow them.
 config: {}
 
 # The ingress's tokens, each with its rights (docs/guide/tokens.md). A change replaces the pods.
@@ -91,8 +96,18 @@ serviceAccount:
   name: ""         # default: the name of the StatefulSet
   annotations: {}  # such as a cloud's workload identity
 
-# More than ingress.drain_period (5 s) plus node.shutdown_grace (20 s).
-terminationGracePeriodSeconds: 40
+# The default is 15 s more than ingress.drain_period plus node.shutdown_grace: 40 s with their defaults.
+terminationGracePeriodSeconds: null
+
+# Any of initialDelaySeconds, periodSeconds, timeoutSeconds, successThreshold and failureThreshold.
+probes:
+  startup: {}    # default: every 2 s, for 5 minutes
+  liveness: {}   # default: every 10 s, 3 failures
+  readiness: {}  # default: every 2 s, 2 failures
+
+# For the chart's containers. It is merged into the default: no capabilities, no privilege escalation and a
+# read-only root file system.
+securityContext: {}
 
 podSecurityContext:
   runAsNonRoot: true
@@ -114,4 +129,8 @@ podAnnotations: {}
 nodeSelector: {}
 affinity: {}  # replaces the preference for one host per node
 tolerations: []
+topologySpreadConstraints: []  # replaces zones.spread; the default labelSelector selects the hosts
 priorityClassName: ""
+
+# Further manifests, as objects or strings. Both are templates.
+extraObjects: []

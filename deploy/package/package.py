@@ -145,6 +145,8 @@ def make(options, work):
     make_deb(tree, version, architecture, deb)
     if options.release:
         make_archive(symbols, f"{stem}.debug.tgz")
+        chart = shutil.copytree(ROOT / "deploy/helm", work / "chart/shoal")
+        make_archive(chart, folder / f"shoal-{version}.tgz")
         commit = revision()
         database = image.make(deb, commit, work / "image", f"{stem}.oci.tar")
         packed = sbom.packed(bundled, librdkafka_version=re.search(r"librdkafka ([\w.-]+)", banner)[1])
@@ -157,8 +159,9 @@ def make(options, work):
 def replace(folder, files):
     """Moves the files into the folder, in place of those of an earlier run."""
     folder.mkdir(parents=True, exist_ok=True)
-    for old in (*folder.glob("shoal-*-linux-*.*"), *folder.glob("shoal_*.deb"), *folder.glob("shoal-*.whl")):
-        old.unlink()
+    for pattern in ("shoal-*-linux-*.*", "shoal_*.deb", "shoal-*.whl", "shoal-*.tgz"):
+        for old in folder.glob(pattern):
+            old.unlink()
     for file in files:
         print(f"{folder / file.name}: {file.stat().st_size / 1e6:.1f} MB")
         shutil.move(file, folder)
@@ -168,7 +171,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the build's folder")
     parser.add_argument("--to", type=pathlib.Path, required=True, help="the folder for the files")
-    parser.add_argument("--release", action="store_true", help="add the image, symbols, SBOMs and checksums")
+    parser.add_argument("--release", action="store_true", help="add image, chart, symbols, SBOMs, checksums")
     options = parser.parse_args()
     os.umask(0o022)
     try:

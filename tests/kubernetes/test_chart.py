@@ -5,6 +5,7 @@ import base64
 import json
 import pathlib
 import re
+import shutil
 import tempfile
 import tomllib
 import unittest
@@ -18,11 +19,22 @@ BROKERS = {"kafka": {"bootstrapServers": "kafka:9092"}}
 OPTIONS = {name: {"enabled": True} for name in ("monitoring", "networkPolicy")}
 OPTIONS["autoscaling"] = {"enabled": True, "prometheusUrl": "http://prometheus:9090"}
 OWN_SECRETS = {"existingSecrets": {"keys": "my-keys", "tokens": "my-tokens", "tls": "my-tls"}}
+DIGEST = "sha256:" + "a" * 64
+EXTRA = {"apiVersion": "v1", "kind": "Endpoints", "metadata": {"name": "{{ .Release.Name }}-a"}}
+CONVENTIONS = {
+    "fullnameOverride": "fleet",
+    "commonLabels": {"team": "cars", "app.kubernetes.io/name": "not-a-selector"},
+    "image": {"tag": "1", "digest": DIGEST},
+    "securityContext": {"readOnlyRootFilesystem": False, "capabilities": {"add": ["NET_BIND_SERVICE"]}},
+    "probes": {"startup": {"failureThreshold": 900}},
+    "topologySpreadConstraints": [{"topologyKey": "rack", "maxSkew": 2}],
+    "extraObjects": [EXTRA, json.dumps(EXTRA).replace("-a", "-b")],
+}
 
 
-def render(values=None, namespace="shop", release="orders", helm=tools.HELM):
+def render(values=None, namespace="shop", release="orders", helm=tools.HELM, chart=tools.CHART):
     """{(kind, name): object}"""
-    command = [tools.helm(helm), "template", release, tools.CHART, "--namespace", namespace, "--values", "-"]
+    command = [tools.helm(helm), "template", release, chart, "--namespace", namespace, "--values", "-"]
     objects = yaml.safe_load_all(tools.run(*command, input=json.dumps(BROKERS | (values or {}))))
     return {(each["kind"], each["metadata"]["name"]): each for each in objects if each}
 
@@ -34,6 +46,10 @@ def only(objects, kind):
 
 def settings(objects):
     return tomllib.loads(only(objects, "ConfigMap")["data"]["shoal.toml"])
+
+
+def pod_of(objects):
+    return only(objects, "StatefulSet")["spec"]["template"]["spec"]
 
 
 class Chart(unittest.TestCase):
@@ -53,13 +69,22 @@ class Chart(unittest.TestCase):
             "shop": {"tokens": {"shop": ["everything"]}},
             "prometheusUrl": {"autoscaling": {"enabled": True}},
             "tokens.prometheus": {"monitoring": {"enabled": True}, "tokens": {"prometheus": []}},
+            "digest": {"image": {"digest": "latest"}},
+            "httpGet": {"probes": {"liveness": {"httpGet": {}}}},
+            "fullnameOverride": {"fullnameOverride": "a.b"},
+            "config.ingress.bind": {"config": {"ingress": {"bind": ""}}},
+            "config.cluster.bind": {"config": {"cluster": {"bind": "127.0.0.1:25520"}}},
+            "config.cluster.advertise": {"config": {"cluster": {"advertise": "here:25520"}}},
+            "config.node.shutdown_grace": {"config": {"node": {"shutdown_grace": 120}}},
+            "config.ingress.tls": {"env": [{"name": "SHOAL_INGRESS__TLS", "value": "false"}]},
+            "terminationGracePeriodSeconds": {"terminationGracePeriodSeconds": 25},
         }.items():
             # The message begins with a line that has the command.
             with self.subTest(name), self.assertRaisesRegex(AssertionError, rf"(?s)\n.*\b{name}\b"):
                 render(values)
 
     def test_the_oldest_helm_renders_the_same(self):
-        values = OPTIONS | OWN_SECRETS
+        values = OPTIONS | OWN_SECRETS | CONVENTIONS
         self.assertEqual(render(values), render(values, helm=tools.HELM_OLDEST))
         self.assertEqual(render().keys(), render(helm=tools.HELM_OLDEST).keys())
 
@@ -99,12 +124,78 @@ class Chart(unittest.TestCase):
         lists = {name: [{"name": name}] for name in ("env", "volumeMounts", "volumes", "initContainers")}
         account = {"serviceAccount": {"name": "cloud", "annotations": {"role": "d"}}}
         objects = render(pod_values | lists | account)
-        pod = only(objects, "StatefulSet")["spec"]["template"]["spec"]
+        pod = pod_of(objects)
         self.assertEqual(pod_values, {name: pod[name] for name in pod_values})
         for name in lists:
             self.assertIn({"name": name}, (pod | pod["containers"][0])[name])
         self.assertEqual("cloud", pod["serviceAccountName"])
         self.assertEqual({"role": "d"}, objects["ServiceAccount", "cloud"]["metadata"]["annotations"])
+
+    def test_the_grace_period_outlasts_a_shutdown(self):
+        def seconds(grace=None, drain=None, **values):
+            config = {"node": {"shutdown_grace": grace}, "ingress": {"drain_period": drain}}
+            return pod_of(render(values | {"config": config}))["terminationGracePeriodSeconds"]
+
+        reference = tomllib.loads((tools.ROOT / "configs/reference.toml").read_text())
+        defaults = reference["node"]["shutdown_grace"], reference["ingress"]["drain_period"]
+        self.assertEqual((40, 40), (seconds(), seconds(*defaults)))
+        self.assertEqual((140, 137, 15), (seconds("120s"), seconds("2m", "1001ms"), seconds("0s", "0s")))
+        self.assertEqual(2_000_000, seconds("1d", terminationGracePeriodSeconds=2_000_000))
+
+    def test_ports_and_probes_follow_the_config(self):
+        config = {"cluster": {"bind": "0.0.0.0:7000"}, "ingress": {"bind": "[::]:8080", "tls": False}}
+        objects = render(OPTIONS | OWN_SECRETS | {"config": config})
+        self.assertNotRegex(json.dumps(list(objects.values())), r'(?i)25520|8443|"https"|tlsConfig')
+        host = pod_of(objects)["containers"][0]
+        ports = {port["name"]: port["containerPort"] for port in host["ports"]}
+        self.assertEqual({"cluster": 7000, "http": 8080}, ports)
+        probe = host["readinessProbe"]["httpGet"]
+        self.assertEqual({"path": "/readyz", "port": "http", "scheme": "HTTP"}, probe)
+        self.assertEqual(["orders-shoal-members:7000"], settings(objects)["cluster"]["seeds"])
+        rules = only(objects, "NetworkPolicy")["spec"]["ingress"]
+        self.assertEqual([[{"port": 7000}], [{"port": 8080}]], [rule["ports"] for rule in rules])
+
+    def test_the_usual_values_of_other_charts(self):
+        objects = render(OPTIONS | CONVENTIONS)
+        for name in ("orders-a", "orders-b"):
+            del objects["Endpoints", name]
+        stateful_set, pod = only(objects, "StatefulSet")["spec"], pod_of(objects)
+        for each in (*objects.values(), stateful_set["template"]):
+            self.assertRegex(each["metadata"].get("name", "fleet"), "^fleet")
+            labels = each["metadata"]["labels"]
+            self.assertEqual(("cars", "shoal"), (labels["team"], labels["app.kubernetes.io/name"]))
+        plain = render()
+        for fixed in ("selector", "volumeClaimTemplates"):
+            self.assertEqual(only(plain, "StatefulSet")["spec"][fixed], stateful_set[fixed])
+        self.assertEqual(settings(plain)["journal"], settings(objects)["journal"])
+        capabilities = {"drop": ["ALL"], "add": ["NET_BIND_SERVICE"]}
+        security = CONVENTIONS["securityContext"] | {"capabilities": capabilities}
+        for container in pod["containers"] + pod["initContainers"]:
+            self.assertEqual(f"localhost/shoal:1@{DIGEST}", container["image"])
+            self.assertEqual(security | {"allowPrivilegeEscalation": False}, container["securityContext"])
+        probe = pod["containers"][0]["startupProbe"]
+        self.assertEqual((900, 2), (probe["failureThreshold"], probe["periodSeconds"]))
+        spread = CONVENTIONS["topologySpreadConstraints"][0] | {"labelSelector": stateful_set["selector"]}
+        self.assertEqual([spread], pod["topologySpreadConstraints"])
+
+    def test_aliases_in_a_parent_chart_are_separate_clusters(self):
+        """The chart's version is as Flux writes it."""
+        chart = shutil.copytree(tools.CHART, self.folder / "charts/shoal")
+        about = yaml.safe_load((chart / "Chart.yaml").read_text()) | {"version": "1.0.0+abc"}
+        (chart / "Chart.yaml").write_text(yaml.dump(about))
+        aliases = "cars", "vans", "off"
+        each = {"name": "shoal", "version": about["version"]}
+        dependencies = [each | {"alias": name, "condition": f"{name}.enabled"} for name in aliases]
+        parent = about | {"name": "all", "dependencies": dependencies}
+        (self.folder / "Chart.yaml").write_text(yaml.dump(parent))
+        values = {name: BROKERS | {"enabled": name != "off", "fullnameOverride": name} for name in aliases}
+        objects = render(values | {"global": {"region": "north"}}, chart=self.folder)
+        self.assertNotIn(("StatefulSet", "off"), objects)
+        for name in aliases[:2]:
+            own = {key: value for key, value in objects.items() if key[1] == name}
+            self.assertEqual(f"shoal.shop.{name}.journal-", settings(own)["journal"]["kafka_topic_prefix"])
+            self.assertEqual(name, only(own, "Service")["spec"]["selector"]["app.kubernetes.io/instance"])
+            self.assertEqual(f"{name}-1.0.0_abc", only(own, "Service")["metadata"]["labels"]["helm.sh/chart"])
 
     def test_the_autoscaler_owns_the_replicas_and_reads_the_lag_of_its_job(self):
         objects = render(OPTIONS)

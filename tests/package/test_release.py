@@ -92,6 +92,14 @@ class Release(unittest.TestCase):
         checked = run("sha256sum", "--check", "--strict", sums, cwd=self.files).splitlines()
         self.assertCountEqual(checked, [f"{file.name}: OK" for file in self.files.iterdir() if file != sums])
 
+    def test_helm_accepts_the_chart(self):
+        name, package = "helm-4.2.0", "kubernetes-helm=4.2.0"
+        helm = requirements.or_skip(lambda: requirements.from_conda_forge(name, package)) / "helm"
+        version = self.file("*.deb").name.split("_")[1]
+        chart = self.file(f"shoal-{version}.tgz")
+        manifests = run(helm, "template", chart, "--set", "kafka.bootstrapServers=kafka:9092")
+        self.assertIn(f'image: "localhost/shoal:{version}"', manifests)
+
     def test_lintian(self):
         run("lintian", "--allow-root", "--fail-on", "error,warning", self.file("*.deb"))
 

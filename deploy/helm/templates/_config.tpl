@@ -11,14 +11,16 @@ log:
   format: json
 cluster:
   name: {{ include "shoal.clusterName" . | quote }}
-  bind: "{{ $any }}:25520"
-  seeds: ["{{ include "shoal.name" . }}-members:25520"]
+  bind: "{{ $any }}:{{ include "shoal.clusterPort" . }}"
+  seeds: ["{{ include "shoal.name" . }}-members:{{ include "shoal.clusterPort" . }}"]
   key_file: {{ $keys }}/cluster.key
   allow_list: {{ $keys }}/allowed-keys
 ingress:
-  bind: "{{ $any }}:8443"
+  bind: "{{ $any }}:{{ include "shoal.ingressPort" . }}"
+  {{- if eq (include "shoal.scheme" .) "https" }}
   certificate_file: /run/secrets/shoal/tls/tls.crt
   key_file: /run/secrets/shoal/tls/tls.key
+  {{- end }}
   token_file: {{ $tokens }}/tokens
 journal:
   log: kafka
@@ -44,6 +46,7 @@ the integers of a values file as floats.
 
 {{/* The files of the ConfigMap. */}}
 {{- define "shoal.files" -}}
+{{- include "shoal.refuseContradictions" . -}}
 {{- $settings := mergeOverwrite (include "shoal.settings" . | fromYaml) (deepCopy .Values.config) -}}
 shoal.toml: |
   {{- include "shoal.toml" (list "" $settings) | trim | nindent 2 }}

@@ -1,16 +1,22 @@
 {{/* The name of the StatefulSet and the Service, and the beginning of all other names. */}}
 {{- define "shoal.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-shoal" .Release.Name) (contains "shoal" .Release.Name) -}}
+{{- $name = .Values.fullnameOverride | default $name -}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,50}$" $name) -}}
 {{- fail (printf "%s must start with a letter, have no dot and at most 51 characters: %s" $name
-                 "choose another name for the release") -}}
+                 "choose another name for the release, or another fullnameOverride") -}}
 {{- end -}}
 {{- $name -}}
 {{- end -}}
 
+{{/* Unique within a namespace. A parent chart's aliases share one release, but must not share a journal. */}}
+{{- define "shoal.instance" -}}
+{{- ne .Chart.Name "shoal" | ternary .Values.fullnameOverride "" | default .Release.Name -}}
+{{- end -}}
+
 {{/* Unique within a Kubernetes cluster, and short enough for cluster.name. */}}
 {{- define "shoal.clusterName" -}}
-{{- $name := printf "%s.%s" .Release.Namespace .Release.Name -}}
+{{- $name := printf "%s.%s" .Release.Namespace (include "shoal.instance" .) -}}
 {{- if gt (len $name) 64 -}}
 {{- $name = printf "%s-%s" (trunc 55 $name) (sha256sum $name | trunc 8) -}}
 {{- end -}}
@@ -36,13 +42,30 @@ shoal.{{ include "shoal.clusterName" . }}
 {{/* Selects the hosts' pods. */}}
 {{- define "shoal.selector" -}}
 app.kubernetes.io/name: shoal
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "shoal.instance" . | quote }}
 {{- end -}}
 
+{{- define "shoal.maintenanceSelector" -}}
+app.kubernetes.io/name: shoal-maintenance
+app.kubernetes.io/instance: {{ include "shoal.instance" . | quote }}
+{{- end -}}
+
+{{/* Takes (list ROOT LABELS), and adds LABELS to those that all objects have. */}}
 {{- define "shoal.labels" -}}
-{{ include "shoal.selector" . }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- $root := first . -}}
+{{- $labels := include "shoal.selector" $root | fromYaml -}}
+{{- $_ := set $labels "app.kubernetes.io/managed-by" $root.Release.Service -}}
+{{- /* Flux appends +REVISION to the version. */ -}}
+{{- $chart := printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" | trunc 63 -}}
+{{- $_ = set $labels "helm.sh/chart" (trimAll "-_." $chart) -}}
+{{- merge $labels (last . | default dict) ($root.Values.commonLabels | default dict) | toYaml -}}
+{{- end -}}
+
+{{/* Takes (list ROOT SELECTOR), where SELECTOR names a template. A change of these replaces the pods. */}}
+{{- define "shoal.podLabels" -}}
+{{- $values := (first .).Values -}}
+{{- $selector := include (last .) (first .) | fromYaml -}}
+{{- merge $selector ($values.podLabels | default dict) ($values.commonLabels | default dict) | toYaml -}}
 {{- end -}}
 
 {{/* The metadata of an object that has the StatefulSet's name. */}}
@@ -54,5 +77,5 @@ name: {{ include "shoal.name" . }}
 {{- define "shoal.namespaceAndLabels" -}}
 namespace: {{ .Release.Namespace | quote }}
 labels:
-  {{- include "shoal.labels" . | nindent 2 }}
+  {{- include "shoal.labels" (list . dict) | nindent 2 }}
 {{- end -}}

@@ -7,16 +7,37 @@ checksum/config: {{ include "shoal.files" . | sha256sum }}
 {{- end }}
 {{- end -}}
 
+{{- define "shoal.probes" -}}
+{{- $scheme := include "shoal.scheme" . -}}
+startup:
+  httpGet: {path: /livez, port: {{ $scheme }}, scheme: {{ upper $scheme }}}
+  periodSeconds: 2
+  timeoutSeconds: 2
+  failureThreshold: 150
+# /livez fails only if a restart helps, so an outage of Kafka restarts nothing.
+liveness:
+  httpGet: {path: /livez, port: {{ $scheme }}, scheme: {{ upper $scheme }}}
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 3
+# A new host is ready once its shards are open, which paces a rolling update.
+readiness:
+  httpGet: {path: /readyz, port: {{ $scheme }}, scheme: {{ upper $scheme }}}
+  periodSeconds: 2
+  timeoutSeconds: 2
+  failureThreshold: 2
+{{- end -}}
+
 {{- define "shoal.anyContainer" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- $image := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- $security := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true -}}
+{{- $_ := set $security "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ list $image .Values.image.digest | compact | join "@" | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources:
   {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities:
-    drop: [ALL]
+  {{- mergeOverwrite $security (.Values.securityContext | default dict) | toYaml | nindent 2 }}
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end -}}
 
@@ -33,7 +54,7 @@ env:
         fieldPath: status.podIP
   # Not the pod's DNS name, which caches keep resolving to the previous pod.
   - name: SHOAL_CLUSTER__ADVERTISE
-    value: "{{ ternary "[$(POD_IP)]" "$(POD_IP)" .Values.ipv6 }}:25520"
+    value: "{{ ternary "[$(POD_IP)]" "$(POD_IP)" .Values.ipv6 }}:{{ include "shoal.clusterPort" . }}"
   {{- if not (dig "node" "lanes" nil .Values.config) }}
   # The default is a lane for each core of the node.
   - name: SHOAL_NODE__LANES

@@ -10,16 +10,11 @@ spec:
     type: Recreate
   selector:
     matchLabels:
-      app.kubernetes.io/name: shoal-maintenance
-      app.kubernetes.io/instance: {{ .Release.Name | quote }}
+      {{- include "shoal.maintenanceSelector" . | nindent 6 }}
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: shoal-maintenance
-        app.kubernetes.io/instance: {{ .Release.Name | quote }}
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "shoal.podLabels" (list . "shoal.maintenanceSelector") | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: shoal
         {{- include "shoal.podAnnotations" . | nindent 8 }}

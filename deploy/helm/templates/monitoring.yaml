@@ -3,25 +3,27 @@
 {{- fail "monitoring.enabled needs the token `prometheus`: set tokens.prometheus to [monitor]" }}
 {{- end }}
 {{- $job := include "shoal.job" . }}
+{{- $scheme := include "shoal.scheme" . }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "shoal.metadata" . | nindent 2 }}
-    {{- with .Values.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  name: {{ include "shoal.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "shoal.labels" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
       {{- include "shoal.selector" . | nindent 6 }}
   podMetricsEndpoints:
-    - port: https
-      scheme: https
+    - port: {{ $scheme }}
+      scheme: {{ $scheme }}
       interval: 15s
       authorization:
         credentials:
           name: {{ include "shoal.secretName" (list . "tokens") }}
           key: prometheus.token
+      {{- if eq $scheme "https" }}
       tlsConfig:
         # The certificate has the Service's names, not the pods' addresses.
         serverName: {{ include "shoal.name" . }}.{{ .Release.Namespace }}.svc
@@ -29,6 +31,7 @@ spec:
           secret:
             name: {{ include "shoal.secretName" (list . "tls") }}
             key: ca.crt
+      {{- end }}
       relabelings:
         - {action: replace, targetLabel: job, replacement: {{ $job }}}
         - {action: replace, targetLabel: host, sourceLabels: [__meta_kubernetes_pod_name]}
@@ -49,10 +52,10 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "shoal.metadata" . | nindent 2 }}
-    {{- with .Values.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  name: {{ include "shoal.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "shoal.labels" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
   {{- toYaml $alerts | nindent 2 }}
 {{- end }}

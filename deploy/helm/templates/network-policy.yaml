@@ -10,13 +10,13 @@ spec:
       {{- include "shoal.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: 25520}]
+    - ports: [{port: {{ include "shoal.clusterPort" . }}}]
       from:
         - podSelector:
             matchLabels:
               {{- include "shoal.selector" . | nindent 14 }}
     {{- with .Values.networkPolicy.clients }}
-    - ports: [{port: 8443}]
+    - ports: [{port: {{ include "shoal.ingressPort" $ }}}]
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}

@@ -10,7 +10,7 @@ spec:
   selector:
     {{- include "shoal.selector" . | nindent 4 }}
   ports:
-    - {name: cluster, port: 25520, targetPort: cluster, appProtocol: tcp}
+    - {name: cluster, port: {{ include "shoal.clusterPort" . }}, targetPort: cluster, appProtocol: tcp}
 ---
 # Applications call entities here, through any ready host.
 apiVersion: v1
@@ -26,4 +26,6 @@ spec:
   selector:
     {{- include "shoal.selector" . | nindent 4 }}
   ports:
-    - {name: https, port: 8443, targetPort: https}
+    - name: {{ include "shoal.scheme" . }}
+      port: {{ include "shoal.ingressPort" . }}
+      targetPort: {{ include "shoal.scheme" . }}

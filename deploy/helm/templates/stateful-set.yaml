@@ -20,23 +20,20 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "shoal.selector" . | nindent 8 }}
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "shoal.podLabels" (list . "shoal.selector") | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: shoal
         {{- include "shoal.podAnnotations" . | nindent 8 }}
     spec:
       {{- include "shoal.pod" (dict "root" . "role" "host") | nindent 6 }}
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      terminationGracePeriodSeconds: {{ include "shoal.gracePeriodSeconds" . }}
       topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: {{ .Values.zones.spread }}
-          labelSelector:
-            matchLabels:
-              {{- include "shoal.selector" . | nindent 14 }}
+        {{- $hosts := dict "labelSelector" (dict "matchLabels" (include "shoal.selector" . | fromYaml)) }}
+        {{- $zones := dict "topologyKey" "topology.kubernetes.io/zone" "maxSkew" 1 }}
+        {{- $_ := set $zones "whenUnsatisfiable" .Values.zones.spread }}
+        {{- range .Values.topologySpreadConstraints | default (list $zones) }}
+        - {{ hasKey . "labelSelector" | ternary . (merge (dict) . $hosts) | toJson }}
+        {{- end }}
       {{- if not .Values.affinity }}
       # Not a second spread constraint, which the scheduler would ignore on nodes without a zone.
       affinity:
@@ -54,25 +51,13 @@ spec:
           args: [run, --config, /etc/shoal/shoal.toml]
           {{- include "shoal.container" . | nindent 10 }}
           ports:
-            - {name: cluster, containerPort: 25520}
-            - {name: https, containerPort: 8443}
-          startupProbe:
-            httpGet: {path: /livez, port: https, scheme: HTTPS}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 150
-          # /livez fails only if a restart helps, so an outage of Kafka restarts nothing.
-          livenessProbe:
-            httpGet: {path: /livez, port: https, scheme: HTTPS}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
-          # A new host is ready once its shards are open, which paces a rolling update.
-          readinessProbe:
-            httpGet: {path: /readyz, port: https, scheme: HTTPS}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 2
+            - {name: cluster, containerPort: {{ include "shoal.clusterPort" . }}}
+            - {name: {{ include "shoal.scheme" . }}, containerPort: {{ include "shoal.ingressPort" . }}}
+          {{- range $kind, $probe := include "shoal.probes" . | fromYaml }}
+          {{- $timings := get ($.Values.probes | default dict) $kind | default dict }}
+          {{ $kind }}Probe:
+            {{- mergeOverwrite $probe $timings | toYaml | nindent 12 }}
+          {{- end }}
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -55,7 +55,7 @@ class Names(unittest.TestCase):
     def test_the_chart_has_a_default_for_each_value_of_its_schema(self):
         schema = json.loads((DEPLOY / "helm" / "values.schema.json").read_text())
         defaults = re.findall(r"^(\w+):", (DEPLOY / "helm" / "values.yaml").read_text(), re.M)
-        self.assertCountEqual(schema["properties"], [*defaults, "global"])
+        self.assertCountEqual(schema["properties"], [*defaults, "global", "enabled"])
 
 
 if __name__ == "__main__":
