@@ -39,8 +39,11 @@ void KafkaTopicMonitor::add_topic(KafkaAdmin::TopicRequest request) {
   const std::string type = request.type;
   {
     const std::lock_guard lock(mutex_);
-    topics_[type] = {std::move(request), std::nullopt,
-                     fmt::format("the journal topic of type {} has not been checked yet", type)};
+    Topic& known = topics_[type];
+    known = {.request = std::move(request),
+             .journal = std::nullopt,
+             .issue = fmt::format("the journal topic of type {} has not been checked yet", type),
+             .generation = known.generation + 1};
     to_try_.push_back(type);
   }
   changed_.notify_one();
@@ -194,12 +197,14 @@ void KafkaTopicMonitor::prepare(const Topic& topic) {
   if (const Result<void> admitted = admit(); !admitted) return set_issue(topic, admitted);
   const auto outcome = admin_->prepare(topic.request, options_.timeout);
   if (!outcome) return set_issue(topic, outcome.error());
-  for (const std::string& warning : outcome.value().warnings) {
-    options_.client.log(KafkaLogLevel::warning, warning);
-  }
   {
     const std::lock_guard lock(mutex_);
-    topics_[topic.request.type].journal = outcome.value().journal;
+    Topic& known = topics_[topic.request.type];
+    if (known.generation != topic.generation || known.journal) return;
+    known.journal = outcome.value().journal;
+  }
+  for (const std::string& warning : outcome.value().warnings) {
+    options_.client.log(KafkaLogLevel::warning, warning);
   }
   set_issue(topic, success());
 }
@@ -253,6 +258,7 @@ void KafkaTopicMonitor::set_issue(const Topic& topic, const Result<void>& outcom
   {
     const std::lock_guard lock(mutex_);
     Topic& known = topics_[topic.request.type];
+    if (known.generation != topic.generation) return;
     known.is_refused = !outcome && outcome.error().code == ErrorCode::refused;
     if (std::exchange(known.issue, issue) == issue) return;
   }

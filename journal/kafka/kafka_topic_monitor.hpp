@@ -96,6 +96,7 @@ class KafkaTopicMonitor {
     std::string issue;                 // empty while the topic is healthy
     bool may_be_cut = false;           // Kafka may have deleted records while the topic's settings were wrong
     bool is_refused = false;           // waiting does not end the issue
+    std::uint64_t generation = 0;  // counts `add_topic`, so that the outcome of a former request is ignored
   };
 
   KafkaTopicMonitor(Options options, std::unique_ptr<KafkaAdmin> admin);

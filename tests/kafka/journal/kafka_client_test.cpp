@@ -248,7 +248,7 @@ TEST(KafkaBroker, TheKeeperTellsWhatIsWrongAndWakesWhenItIsRight) {
   EXPECT_TRUE(monitor.value()->journal_of("kept"));
   EXPECT_EQ(monitor.value()->issue(), "");
   const std::lock_guard again(mutex);
-  EXPECT_LE(said.size(), 2U) << "what is wrong is said once, and that there is one replica";
+  EXPECT_THAT(said, testing::SizeIs(testing::Le(2U))) << "the issue once, and that there is one replica";
 }
 
 TEST(KafkaBroker, OnlyTheEndsOfWatchedShardsArePolled) {
