@@ -95,13 +95,17 @@ class Twins(ScriptedCase):
             self.host.kill()
             self.host.start_ready()
 
+        def lag():
+            return sum(one["lag"] for one in self.host.status()["sources"])
+
+        def catch_up():
+            self.host.wait(lambda: not lag(), "the records so far", progress=lag)
+
         def replace(module):
-            self.host.wait(
-                lambda: not any(one["lag"] for one in self.host.status()["sources"]), "the records so far"
-            )
+            catch_up()
             self.shoal("module", "load", module)
 
-        steps = kill, lambda: replace(TWIN), lambda: replace(python), lambda: None
+        steps = kill, lambda: replace(TWIN), lambda: replace(python), catch_up
         for index, step in enumerate(steps):
             self.feed(flights[len(flights) * index // len(steps) : len(flights) * (index + 1) // len(steps)])
             step()
