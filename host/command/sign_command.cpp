@@ -35,7 +35,12 @@ std::string uploads_text(const application::History& history) {
 Exit run_sign(const config::Config& config, const std::string& accepted) {
   SHOAL_TRY(keys, application::read_keys(config.node.module_key_file));
   SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
-  SHOAL_TRYV(journal->open_tail());  // refuses a journal with an unfinished import
+  // This refuses a journal with an unfinished import.
+  if (const auto tail = journal->open_tail(); !tail) {
+    if (tail.error().code != ErrorCode::not_found) return tail.error();
+    std::cout << fmt::format("there is nothing to sign: {}\n", tail.error().message);
+    return process::exit_ok;
+  }
   SHOAL_TRY(stored, backup::history_in(*journal));
   if (stored.history.empty()) {
     std::cout << "the journal has no revisions, so there is nothing to sign\n";

@@ -93,6 +93,8 @@ TEST_F(StoredApplication, AnotherKeySignsOnlyWhatWasReviewed) {
   const std::filesystem::path other = root_.path() / "other";
   std::ofstream(other) << std::string(32, 'o');
   const std::string node = fmt::format("[node]\nmodule_key_file = '{}'\n", other.string());
+  EXPECT_EQ(run("new", {"journal", "sign"}, node).exit_code, 0) << "any key fits a journal that is missing";
+  EXPECT_EQ(run("old", {"journal", "sign"}, node).exit_code, 1);
   ASSERT_EQ(run("old", {"journal", "export", "--to", export_}).exit_code, 0);
   EXPECT_THAT(run("new", {"journal", "import", "--from", export_}, node).err, HasSubstr("journal sign"));
   const std::string digest = application::digest_of(original_.read().value());
