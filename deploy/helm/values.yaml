@@ -13,6 +13,30 @@ kafka:
 
 replicas: 3
 
+# Each install, upgrade and rollback applies this, and fails if the cluster refuses it.
+application:
+  file: ""     # the text of the application's file, as from --set-file; empty: the chart applies nothing
+  allow: []    # consents, such as remove=NAME
+  options: []  # further options of `shoal apply`, such as --steps=5,25,100
+  # A module's absolute path is in the hosts' image. A relative path is in one of these.
+  modules:
+    image: ""            # an image with the command cp
+    directory: /modules  # in that image
+    configMap: ""        # the name of a ConfigMap, which holds at most 1 MiB
+
+# Exports the journal to /exports/TIME.
+export:
+  schedule: ""  # such as "0 3 * * *"; empty: no exports
+  timeZone: Etc/UTC
+  claim: ""  # the name of a PersistentVolumeClaim for /exports, for this release alone; default: temporary
+  keep: 7    # the number of exports in the claim
+  # Runs after each export, with `volumeMounts`.
+  copy:
+    image: ""  # default: the hosts' image
+    command: []
+    env: []
+  maxAgeHours: 26  # with `monitoring`, an alert fires if the last good export is older
+
 fullnameOverride: ""  # the name of the StatefulSet, and the beginning of all others; default: RELEASE-shoal
 commonLabels: {}      # for all objects and pods
 
@@ -29,8 +53,8 @@ tokens:
 # The names of your own Secrets, to use instead of generated ones.
 existingSecrets:
   keys: ""    # with cluster.key, allowed-keys and module.key
-  tokens: ""  # with the token file `tokens`, and prometheus.token for the PodMonitor
-  tls: ""     # with tls.crt and tls.key, and ca.crt for the PodMonitor
+  tokens: ""  # with the token file `tokens`, prometheus.token for the PodMonitor, deploy.token for the Jobs
+  tls: ""     # with tls.crt and tls.key, and ca.crt for the PodMonitor and the Jobs
 
 # The generated certificate has all names of the Service, `localhost`, and these. A change replaces it.
 tls:
@@ -51,6 +75,13 @@ resources:
     memory: 512Mi
   limits:
     memory: 1Gi
+
+# For the Jobs that generate the Secrets, apply and export.
+jobs:
+  resources: {}  # default: requests of 100m and 128Mi
+  # These override podLabels and podAnnotations, for example to keep out a sidecar that never exits.
+  podLabels: {}
+  podAnnotations: {}
 
 # The volume holds the state store, which is a cache of the journal, and the crash reports.
 # Kubernetes does not let an upgrade change these values.

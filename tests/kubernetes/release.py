@@ -4,16 +4,13 @@ import base64
 import contextlib
 import http.client
 import json
-import re
 import socket
 import ssl
-import subprocess
 
 import tools
 from waiting import wait_until
 
 INGRESS_PORT = 8443
-MANAGEMENT_PORT = 8558
 
 
 class Client:
@@ -54,10 +51,8 @@ def is_ready(pod):
 
 
 class Release:
-    """`package` is the folder of the unpacked Debian package, which has the command and the modules."""
-
-    def __init__(self, node, package, namespace, release):
-        self.node, self.package, self.namespace, self.release = node, package, namespace, release
+    def __init__(self, node, namespace, release):
+        self.node, self.namespace, self.release = node, namespace, release
         self.name = f"{release}-shoal"
 
     def kubectl(self, *arguments, **options):
@@ -104,8 +99,18 @@ class Release:
         return {name: sum(each["restartCount"] for each in status) for name, status in statuses.items()}
 
     def secret(self, kind):
-        data = self.get("secret", f"{self.name}-{kind}")["data"]
+        name = f"{self.name}-{kind}"
+        self.wait(lambda: self.kubectl("get", "secret", name, "--ignore-not-found"), f"{name} is generated")
+        data = self.get("secret", name)["data"]
         return {key: base64.b64decode(value).decode() for key, value in data.items()}
+
+    def job_log(self, role):
+        """Of the newest pod with this role, or "" if it has none yet."""
+        selector = f"app.kubernetes.io/name=shoal-{role},app.kubernetes.io/instance={self.release}"
+        pods = self.get("pods", "--selector", selector, "--sort-by=.metadata.creationTimestamp")["items"]
+        names = [pod["metadata"]["name"] for pod in pods[-1:]]
+        logs = (log for name in names for log in self.node.folder.glob(f"log/pods/*_{name}_*/*/*.log"))
+        return "".join(log.read_text() for log in logs)
 
     def client(self, holder, address=None):
         """A client of the Service, or of the pod at `address`."""
@@ -121,23 +126,6 @@ class Release:
         """The JSON response, or None."""
         status, text = self.request("prometheus", "GET", path)
         return json.loads(text) if status == 200 else None
-
-    def shoal(self, *arguments, **options):
-        return tools.run(self.package / "usr/bin/shoal", *arguments, **options)
-
-    def apply(self, edit=lambda text: text):
-        """Applies the chart's app.toml, as `edit` changes it, through a forwarded port."""
-        text = (tools.CHART / "app.toml").read_text().replace("/usr/lib/", f"{self.package}/usr/lib/")
-        file = self.package / "app.toml"
-        file.write_text(edit(text))
-        command = [self.node.programs["kubectl"], "--namespace", self.namespace, "port-forward"]
-        command += [f"{self.name}-0", f":{MANAGEMENT_PORT}"]
-        with subprocess.Popen(command, env=self.node.environment, stdout=subprocess.PIPE) as forward:
-            try:
-                address = re.search(r"127\.0\.0\.1:\d+", forward.stdout.readline().decode())[0]
-                self.shoal("apply", file, "--yes", "--management", address)
-            finally:
-                forward.kill()
 
     def wait(self, condition, what):
         return wait_until(condition, lambda: f"{what}\n{self.describe()}", seconds=300, every=1)

@@ -1,7 +1,6 @@
 """Goal: the chart refuses wrong values by name, and renders the right manifests for the others. Method: `helm
 template`, whose output is parsed. promtool tests the rendered alerts."""
 
-import base64
 import json
 import pathlib
 import re
@@ -18,6 +17,8 @@ import requirements
 BROKERS = {"kafka": {"bootstrapServers": "kafka:9092"}}
 OPTIONS = {name: {"enabled": True} for name in ("monitoring", "networkPolicy")}
 OPTIONS["autoscaling"] = {"enabled": True, "prometheusUrl": "http://prometheus:9090"}
+OPTIONS["application"] = {"file": "[types.a]", "allow": ["reset"], "modules": {"image": "modules:1"}}
+OPTIONS["export"] = {"schedule": "0 3 * * *", "copy": {"command": ["true"]}}
 OWN_SECRETS = {"existingSecrets": {"keys": "my-keys", "tokens": "my-tokens", "tls": "my-tls"}}
 DIGEST = "sha256:" + "a" * 64
 EXTRA = {"apiVersion": "v1", "kind": "Endpoints", "metadata": {"name": "{{ .Release.Name }}-a"}}
@@ -45,7 +46,8 @@ def only(objects, kind):
 
 
 def settings(objects):
-    return tomllib.loads(only(objects, "ConfigMap")["data"]["shoal.toml"])
+    name = only(objects, "StatefulSet")["metadata"]["name"]
+    return tomllib.loads(objects["ConfigMap", name]["data"]["shoal.toml"])
 
 
 def pod_of(objects):
@@ -58,7 +60,8 @@ class Chart(unittest.TestCase):
 
     def test_linters(self):
         tools.run(tools.helm(), "lint", "--strict", tools.CHART, "--set", "kafka.bootstrapServers=kafka:9092")
-        tools.run("shellcheck", tools.CHART / "prepare.sh", pathlib.Path(__file__).with_name("node.sh"))
+        scripts = *tools.CHART.glob("scripts/*"), pathlib.Path(__file__).with_name("node.sh")
+        tools.run("shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *scripts)
 
     def test_wrong_values_are_refused_by_name(self):
         for name, values in {
@@ -69,6 +72,11 @@ class Chart(unittest.TestCase):
             "shop": {"tokens": {"shop": ["everything"]}},
             "prometheusUrl": {"autoscaling": {"enabled": True}},
             "tokens.prometheus": {"monitoring": {"enabled": True}, "tokens": {"prometheus": []}},
+            "tokens.deploy": {"application": OPTIONS["application"], "tokens": {"deploy": []}},
+            "configMap": {"application": {"file": "#", "modules": {"image": "a", "configMap": "b"}}},
+            "export.claim": {"export": {"schedule": "@daily"}},
+            "config.journal": {"export": OPTIONS["export"], "config": {"journal": {"mode": "off"}}},
+            "serviceAccount.name": {"serviceAccount": {"create": False}},
             "digest": {"image": {"digest": "latest"}},
             "httpGet": {"probes": {"liveness": {"httpGet": {}}}},
             "fullnameOverride": {"fullnameOverride": "a.b"},
@@ -83,10 +91,36 @@ class Chart(unittest.TestCase):
             with self.subTest(name), self.assertRaisesRegex(AssertionError, rf"(?s)\n.*\b{name}\b"):
                 render(values)
 
-    def test_the_oldest_helm_renders_the_same(self):
-        values = OPTIONS | OWN_SECRETS | CONVENTIONS
-        self.assertEqual(render(values), render(values, helm=tools.HELM_OLDEST))
-        self.assertEqual(render().keys(), render(helm=tools.HELM_OLDEST).keys())
+    def test_rendering_is_repeatable_also_with_the_oldest_helm(self):
+        for values in (OPTIONS | CONVENTIONS, OWN_SECRETS):
+            self.assertEqual(render(values), render(values))
+            self.assertEqual(render(values), render(values, helm=tools.HELM_OLDEST))
+
+    def test_another_application_makes_other_jobs_but_replaces_no_pod(self):
+        before, after = (render({"application": {"file": text}}) for text in ("# 1", "# 2"))
+        self.assertEqual(["Job", "Job"], [kind for kind, _ in after.keys() - before.keys()])
+        self.assertEqual(only(before, "StatefulSet")["spec"], only(after, "StatefulSet")["spec"])
+
+    def test_the_jobs_accept_the_additions_to_the_pods(self):
+        values = OPTIONS | {"podLabels": {"mesh": "on"}, "jobs": {"podLabels": {"mesh": "off"}}}
+        values["volumes"] = [{"name": name} for name in ("modules", "exports")]
+        values["initContainers"] = [{"name": "modules", "volumeMounts": [{"name": "keys"}]}]
+        for (kind, _), each in render(values).items():
+            if kind not in ("StatefulSet", "Job", "CronJob"):
+                continue
+            pod = each["spec"].get("jobTemplate", each)["spec"]["template"]
+            self.assertEqual(kind == "StatefulSet", pod["metadata"]["labels"]["mesh"] == "on")
+            containers = pod["spec"]["initContainers"] + pod["spec"]["containers"]
+            volumes = [volume["name"] for volume in pod["spec"]["volumes"]]
+            for names in (volumes, [container["name"] for container in containers]):
+                self.assertCountEqual(set(names), names)
+            mounts = {mount["name"] for container in containers for mount in container["volumeMounts"]}
+            self.assertLessEqual(mounts - {"data"}, set(volumes))  # that of a host is a claim
+
+    def test_no_container_that_runs_modules_can_call_the_api(self):
+        pod = pod_of(render(OPTIONS))
+        self.assertFalse(pod["automountServiceAccountToken"])
+        self.assertNotIn("api", [mount["name"] for mount in pod["containers"][0]["volumeMounts"]])
 
     def test_each_release_has_its_own_cluster_name_and_journal(self):
         places = [("a-b", "c"), ("a", "b-c"), ("n" * 63, "one"), ("n" * 63, "two")]
@@ -106,16 +140,9 @@ class Chart(unittest.TestCase):
         self.assertEqual("kafka:9092", found["kafka"]["bootstrap_servers"])
         self.assertNotIn("SHOAL_NODE__LANES", json.dumps(objects["StatefulSet", "orders-shoal"]))
 
-    def test_the_certificate_has_all_names_of_the_service(self):
-        secret = render({"tls": {"extraNames": ["shoal.example"]}})["Secret", "orders-shoal-tls"]
-        certificate = base64.b64decode(secret["data"]["tls.crt"]).decode()
-        text = tools.run("openssl", "x509", "-noout", "-ext", "subjectAltName", input=certificate)
-        names = [f"orders-shoal{suffix}" for suffix in ("", ".shop", ".shop.svc", ".shop.svc.cluster.local")]
-        self.assertCountEqual([*names, "localhost", "shoal.example"], re.findall(r"DNS:([\w.-]+)", text))
-
     def test_existing_secrets_replace_the_generated_ones(self):
         objects = render(OPTIONS | OWN_SECRETS)
-        self.assertNotIn("Secret", [kind for kind, _ in objects])
+        self.assertNotIn("secrets", json.dumps(only(objects, "Role")))
         self.assertNotRegex(json.dumps(list(objects.values())), "orders-shoal-(keys|tokens|tls)")
 
     def test_additions_reach_the_pod(self):
@@ -210,9 +237,29 @@ class Chart(unittest.TestCase):
         rules = only(render(OPTIONS), "PrometheusRule")["spec"]
         for rule in rules["groups"][0]["rules"]:
             self.assertNotRegex(rule["expr"], r'\b(shoal_\w+|process_\w+|up)\b(?!\{job="shoal.shop.orders")')
-        (self.folder / "alerts.yaml").write_text(yaml.dump(rules))
+        (self.folder / "alerts.yaml").write_text(yaml.dump({"groups": rules["groups"][:1]}))
         tests = (tools.ROOT / "deploy/prometheus/alerts-test.yaml").read_text()
         (self.folder / "test.yaml").write_text(re.sub(r'(job(="|: )shoal)\b', r"\1.shop.orders", tests))
+        tools.run("promtool", "test", "rules", "test.yaml", cwd=self.folder)
+
+    def test_an_alert_fires_without_a_recent_export(self):
+        _, group = only(render(OPTIONS), "PrometheusRule")["spec"]["groups"]
+        (self.folder / "alerts.yaml").write_text(yaml.dump({"groups": [group]}))
+
+        def case(fires, **times_hours):
+            """At the hour 30."""
+            labels = '{namespace="shop", cronjob="orders-shoal-export"}'
+            series = [
+                {"series": f"kube_cronjob_{name}{labels}", "values": f"{hours * 3600}+0x1800"}
+                for name, hours in times_hours.items()
+            ]
+            check = {"expr": 'count(ALERTS{alertstate="firing"}) or vector(0)', "eval_time": "30h"}
+            check["exp_samples"] = [{"value": int(fires)}]
+            return {"interval": "1m", "input_series": series, "promql_expr_test": [check]}
+
+        cases = [case(hours < 4, created=0, status_last_successful_time=hours) for hours in (3, 5)]
+        cases += [case(True, created=3), case(False, created=5), case(True)]
+        (self.folder / "test.yaml").write_text(yaml.dump({"rule_files": ["alerts.yaml"], "tests": cases}))
         tools.run("promtool", "test", "rules", "test.yaml", cwd=self.folder)
 
 

@@ -58,6 +58,5 @@ rights: |
   {{- end }}
   {{- end }}
 {{- end }}
-prepare.sh: |
-  {{- .Files.Get "prepare.sh" | trim | nindent 2 }}
+{{ (.Files.Glob "scripts/*").AsConfig }}
 {{- end -}}

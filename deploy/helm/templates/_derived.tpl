@@ -50,6 +50,10 @@
 {{- end -}}
 {{- end -}}
 
+{{- define "shoal.exportAgeSeconds" -}}
+{{- .Values.export.maxAgeHours | default 26 | mul 3600 -}}
+{{- end -}}
+
 {{/* The environment overrides a host's file, so it must not set what the manifests depend on. */}}
 {{- define "shoal.refuseContradictions" -}}
 {{- range list "node.name" "cluster.advertise" -}}
@@ -65,4 +69,21 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* The following three are "true" or empty. */}}
+
+{{- define "shoal.hasKafkaJournal" -}}
+{{- $journal := .Values.config.journal | default dict -}}
+{{- $isOn := ne ($journal.mode | toString) "off" -}}
+{{- if and $isOn (eq ($journal.log | default "kafka") "kafka") }}true{{ end -}}
+{{- end -}}
+
+{{- define "shoal.generatesSecrets" -}}
+{{- with .Values.existingSecrets }}{{ if not (and .keys .tokens .tls) }}true{{ end }}{{ end -}}
+{{- end -}}
+
+{{- define "shoal.appliesApplication" -}}
+{{- $hasHosts := and (or .Values.replicas .Values.autoscaling.enabled) (not .Values.maintenance) -}}
+{{- if and $hasHosts (.Values.application).file }}true{{ end -}}
 {{- end -}}

@@ -45,9 +45,24 @@ app.kubernetes.io/name: shoal
 app.kubernetes.io/instance: {{ include "shoal.instance" . | quote }}
 {{- end -}}
 
-{{- define "shoal.maintenanceSelector" -}}
-app.kubernetes.io/name: shoal-maintenance
-app.kubernetes.io/instance: {{ include "shoal.instance" . | quote }}
+{{/* Takes (list ROOT ROLE), and selects the pods of a role other than "host". No Service selects them. */}}
+{{- define "shoal.roleSelector" -}}
+app.kubernetes.io/name: shoal-{{ last . }}
+app.kubernetes.io/instance: {{ include "shoal.instance" (first .) | quote }}
+{{- end -}}
+
+{{/* Takes (list ROOT ROLE). A Job cannot be changed, so other values make another Job. */}}
+{{- define "shoal.jobName" -}}
+{{- $root := first . -}}
+{{- $values := omit $root.Values "terminationGracePeriodSeconds" -}}{{/* Helm 4 drops its null */ -}}
+{{- $inputs := list $values $root.Chart.Version $root.Release.Name $root.Release.Revision -}}
+{{- $inputs = concat $inputs (list (include "shoal.pod" .) (include "shoal.anyContainer" .)) -}}
+{{- $hash := append $inputs (include "shoal.files" $root) | toJson | sha256sum | trunc 8 -}}
+{{- printf "%s-%s-%s" (include "shoal.name" $root | trunc 45) (last .) $hash -}}
+{{- end -}}
+
+{{- define "shoal.cronJobName" -}}
+{{- include "shoal.name" . | trunc 45 }}-export
 {{- end -}}
 
 {{/* Takes (list ROOT LABELS), and adds LABELS to those that all objects have. */}}
@@ -59,13 +74,6 @@ app.kubernetes.io/instance: {{ include "shoal.instance" . | quote }}
 {{- $chart := printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" | trunc 63 -}}
 {{- $_ = set $labels "helm.sh/chart" (trimAll "-_." $chart) -}}
 {{- merge $labels (last . | default dict) ($root.Values.commonLabels | default dict) | toYaml -}}
-{{- end -}}
-
-{{/* Takes (list ROOT SELECTOR), where SELECTOR names a template. A change of these replaces the pods. */}}
-{{- define "shoal.podLabels" -}}
-{{- $values := (first .).Values -}}
-{{- $selector := include (last .) (first .) | fromYaml -}}
-{{- merge $selector ($values.podLabels | default dict) ($values.commonLabels | default dict) | toYaml -}}
 {{- end -}}
 
 {{/* The metadata of an object that has the StatefulSet's name. */}}

@@ -10,19 +10,23 @@ spec:
     type: Recreate
   selector:
     matchLabels:
-      {{- include "shoal.maintenanceSelector" . | nindent 6 }}
+      {{- include "shoal.roleSelector" (list . "maintenance") | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "shoal.podLabels" (list . "shoal.maintenanceSelector") | nindent 8 }}
-      annotations:
-        kubectl.kubernetes.io/default-container: shoal
-        {{- include "shoal.podAnnotations" . | nindent 8 }}
+      {{- include "shoal.podMetadata" (list . "maintenance") | nindent 6 }}
     spec:
-      {{- include "shoal.pod" (dict "root" . "role" "maintenance") | nindent 6 }}
+      {{- include "shoal.pod" (list . "maintenance") | nindent 6 }}
+        {{- with (.Values.export).claim }}
+        - {name: shoal-exports, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
       terminationGracePeriodSeconds: 1  # as PID 1, sleep ignores SIGTERM
+      initContainers:
+        {{- include "shoal.initContainers" (list . "maintenance") | nindent 8 }}
       containers:
         - name: shoal
           command: [sleep, infinity]
-          {{- include "shoal.container" . | nindent 10 }}
+          {{- include "shoal.container" (list . "maintenance") | nindent 10 }}
+            {{- if (.Values.export).claim }}
+            - {name: shoal-exports, mountPath: /exports}
+            {{- end }}
 {{- end }}

@@ -48,6 +48,9 @@ spec:
 {{- $_ := set . "expr" (replace `job=~"shoal.*"` $matcher $query) }}
 {{- end }}
 {{- end }}
+{{- if (.Values.export).schedule }}
+{{- $alerts = dict "groups" (append $alerts.groups (include "shoal.exportAlerts" . | fromYaml)) }}
+{{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -60,3 +63,23 @@ spec:
   {{- toYaml $alerts | nindent 2 }}
 {{- end }}
 {{- end }}
+
+{{/* The metrics are those of kube-state-metrics. Without them, the alert fires too. */}}
+{{- define "shoal.exportAlerts" -}}
+{{- $cronJob := printf "{namespace=%q, cronjob=%q}" .Release.Namespace (include "shoal.cronJobName" .) -}}
+name: shoal-export
+rules:
+  - alert: ShoalExportOld
+    expr: >-
+      time() - (max(kube_cronjob_status_last_successful_time{{ $cronJob }})
+      or max(kube_cronjob_created{{ $cronJob }}) or vector(0)) > {{ include "shoal.exportAgeSeconds" . }}
+    for: 5m
+    labels:
+      severity: critical
+      job: {{ include "shoal.job" . }}
+    annotations:
+      summary: The last good export of the journal is too old.
+      command: >-
+        kubectl --namespace {{ .Release.Namespace }} logs --all-containers --selector
+        app.kubernetes.io/name=shoal-export,app.kubernetes.io/instance={{ include "shoal.instance" . }}
+{{- end -}}

@@ -15,9 +15,14 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "shoal.selector" . | nindent 14 }}
-    {{- with .Values.networkPolicy.clients }}
-    - ports: [{port: {{ include "shoal.ingressPort" $ }}}]
+    - ports: [{port: {{ include "shoal.ingressPort" . }}}]
       from:
+        {{- range list "apply" "export" }}
+        - podSelector:
+            matchLabels:
+              {{- include "shoal.roleSelector" (list $ .) | nindent 14 }}
+        {{- end }}
+        {{- with .Values.networkPolicy.clients }}
         {{- toYaml . | nindent 8 }}
-    {{- end }}
+        {{- end }}
 {{- end }}

@@ -1,65 +1,46 @@
-{{/*
-Each Secret takes its content from the one that exists, and survives `helm uninstall`: the journal survives
-it too, and is signed with the module key. `lookup` finds nothing in `helm template`.
-*/}}
+{{- if include "shoal.generatesSecrets" . }}
 {{- $name := include "shoal.name" . }}
-{{- $namespace := .Release.Namespace }}
-
-{{- if not .Values.existingSecrets.keys }}
-{{- $old := (lookup "v1" "Secret" $namespace (print $name "-keys")).data | default dict }}
----
-apiVersion: v1
-kind: Secret
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+{{- $names := list $name (print $name "." .Release.Namespace) $service }}
+{{- $names = concat $names (list (print $service "." .Values.clusterDomain) "localhost") }}
+{{- $names = concat $names .Values.tls.extraNames }}
+{{- /* Argo CD may prune what has the label app.kubernetes.io/instance. */}}
+{{- $labels := omit (.Values.commonLabels | default dict) "app.kubernetes.io/instance" }}
+{{- $_ := set $labels "app.kubernetes.io/name" "shoal" }}
+# The Secrets are made in the cluster, so that rendering has no secret and is repeatable. They belong to no
+# release, and survive it as the journal does. This is no hook, because the hosts' pods wait for it.
+apiVersion: batch/v1
+kind: Job
 metadata:
-  name: {{ $name }}-keys
+  name: {{ include "shoal.jobName" (list . "secrets") }}
   {{- include "shoal.namespaceAndLabels" . | nindent 2 }}
-  annotations:
-    helm.sh/resource-policy: keep
-data:
-  {{- range list "cluster.secret" "module.key" }}
-  {{ . }}: {{ get $old . | default (randBytes 32 | sha256sum | b64enc) }}
-  {{- end }}
-{{- end }}
-
-{{- if not .Values.existingSecrets.tokens }}
-{{- $old := (lookup "v1" "Secret" $namespace (print $name "-tokens")).data | default dict }}
----
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}-tokens
-  {{- include "shoal.namespaceAndLabels" . | nindent 2 }}
-  annotations:
-    helm.sh/resource-policy: keep
-data:
-  {{- range $holder, $rights := .Values.tokens }}
-  {{- if $rights }}
-  {{- $key := print $holder ".token" }}
-  {{ $key }}: {{ get $old $key | default (randBytes 32 | sha256sum | print "shoal_" | b64enc) }}
-  {{- end }}
-  {{- end }}
-{{- end }}
-
-{{- if not .Values.existingSecrets.tls }}
-{{- $service := printf "%s.%s.svc" $name $namespace }}
-{{- $names := list $name (print $name "." $namespace) $service (print $service "." .Values.clusterDomain) }}
-{{- $names = concat $names (list "localhost") .Values.tls.extraNames }}
-{{- $old := lookup "v1" "Secret" $namespace (print $name "-tls") }}
-{{- $data := $old.data }}
-{{- if ne (dig "metadata" "annotations" "shoal/names" "" $old) (join "," $names) }}
-{{- $new := genSelfSignedCertWithKey $name (list "127.0.0.1") $names 3650 (genPrivateKey "ecdsa") }}
-{{- $data = dict "tls.crt" (b64enc $new.Cert) "tls.key" (b64enc $new.Key) "ca.crt" (b64enc $new.Cert) }}
-{{- end }}
----
-apiVersion: v1
-kind: Secret
-type: kubernetes.io/tls
-metadata:
-  name: {{ $name }}-tls
-  {{- include "shoal.namespaceAndLabels" . | nindent 2 }}
-  annotations:
-    helm.sh/resource-policy: keep
-    shoal/names: {{ join "," $names | quote }}
-data:
-  {{- toYaml $data | nindent 2 }}
+spec:
+  backoffLimit: 30  # about three hours, in case Kafka is installed at the same time
+  template:
+    metadata:
+      {{- include "shoal.podMetadata" (list . "secrets") | nindent 6 }}
+    spec:
+      {{- include "shoal.pod" (list . "secrets") | nindent 6 }}
+      restartPolicy: OnFailure
+      terminationGracePeriodSeconds: 1  # as PID 1, sh ignores SIGTERM
+      {{- with .Values.initContainers }}
+      initContainers:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: shoal
+          command: [sh, /run/chart/secrets.sh]
+          {{- include "shoal.anyContainer" (list . "secrets") | nindent 10 }}
+          env:
+            {{- range list "keys" "tokens" "tls" }}
+            - name: {{ upper . }}
+              value: {{ get $.Values.existingSecrets . | empty | ternary (print $name "-" .) "" | quote }}
+            {{- end }}
+            - {name: NAMES, value: {{ join "," $names | quote }}}
+            - {name: LABELS, value: {{ toJson $labels | quote }}}
+            - {name: CHECKS_JOURNAL, value: {{ include "shoal.hasKafkaJournal" . | quote }}}
+            {{- include "shoal.env" . | nindent 12 }}
+          volumeMounts:
+            - {name: api, mountPath: /run/secrets/api, readOnly: true}
+            {{- include "shoal.scriptMounts" . | nindent 12 }}
 {{- end }}

@@ -10,17 +10,36 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if .Values.zones.lookup }}
+{{- $generates := include "shoal.generatesSecrets" . }}
+{{- $applies := include "shoal.appliesApplication" . }}
+{{- if and $generates (eq (include "shoal.serviceAccountName" .) "default") }}
+{{- fail (print "the service account `default` would let all pods of the namespace read the Secrets: "
+                "set serviceAccount.create, another serviceAccount.name, or all existingSecrets") }}
+{{- end }}
+{{- if or .Values.zones.lookup $generates $applies }}
 ---
-# The init container reads the pod's zone from the EndpointSlices of the headless Service.
+# The Jobs share the hosts' account, because Kafka may know its cloud identity. No container that runs a
+# module has its token.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   {{- include "shoal.metadata" . | nindent 2 }}
 rules:
-  - apiGroups: [discovery.k8s.io]
-    resources: [endpointslices]
-    verbs: [list]
+  {{- if .Values.zones.lookup }}
+  # The init container reads the pod's zone from the EndpointSlices of the headless Service.
+  - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+  {{- end }}
+  {{- $name := include "shoal.name" . }}
+  {{- if $generates }}
+  - {apiGroups: [""], resources: [secrets], verbs: [create]}  # which cannot be restricted to names
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ $name }}-keys, {{ $name }}-tokens, {{ $name }}-tls]
+    verbs: [get, patch]
+  {{- end }}
+  {{- if $applies }}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

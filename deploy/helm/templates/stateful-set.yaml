@@ -2,6 +2,11 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "shoal.metadata" . | nindent 2 }}
+  {{- if include "shoal.appliesApplication" . }}
+  annotations:
+    # The Job of an earlier change gives up when it sees another name.
+    shoal/apply-job: {{ include "shoal.jobName" (list . "apply") }}
+  {{- end }}
 spec:
   {{- if .Values.maintenance }}
   replicas: 0
@@ -19,13 +24,9 @@ spec:
       {{- include "shoal.selector" . | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "shoal.podLabels" (list . "shoal.selector") | nindent 8 }}
-      annotations:
-        kubectl.kubernetes.io/default-container: shoal
-        {{- include "shoal.podAnnotations" . | nindent 8 }}
+      {{- include "shoal.podMetadata" (list . "host") | nindent 6 }}
     spec:
-      {{- include "shoal.pod" (dict "root" . "role" "host") | nindent 6 }}
+      {{- include "shoal.pod" (list . "host") | nindent 6 }}
       terminationGracePeriodSeconds: {{ include "shoal.gracePeriodSeconds" . }}
       topologySpreadConstraints:
         {{- $hosts := dict "labelSelector" (dict "matchLabels" (include "shoal.selector" . | fromYaml)) }}
@@ -46,10 +47,12 @@ spec:
                   matchLabels:
                     {{- include "shoal.selector" . | nindent 20 }}
       {{- end }}
+      initContainers:
+        {{- include "shoal.initContainers" (list . "host") | nindent 8 }}
       containers:
         - name: shoal
           args: [run, --config, /etc/shoal/shoal.toml]
-          {{- include "shoal.container" . | nindent 10 }}
+          {{- include "shoal.container" (list . "host") | nindent 10 }}
           ports:
             - {name: cluster, containerPort: {{ include "shoal.clusterPort" . }}}
             - {name: {{ include "shoal.scheme" . }}, containerPort: {{ include "shoal.ingressPort" . }}}
