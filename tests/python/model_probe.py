@@ -26,7 +26,7 @@ class Probe(shoal.Entity):
         """Replies with new NumPy values, and with those that the previous call has stored."""
         stored = self.last, self.history.get(self.calls)
         count = self.calls = numpy.int64(self.calls + 1)
-        numbers = Numbers(count, numpy.float32(count / 2), count % 2 == 1, numpy.eye(2) * count)
+        numbers = Numbers(count, numpy.float32(count / 2), count % 2 == 1, (numpy.eye(2) * count).tolist())
         self.last = self.history[count] = numbers
         copy = pickle.loads(pickle.dumps(MODEL))  # noqa: F821
         assert type(copy) is Predictor, "pickle has used a class of another generation"
