@@ -160,7 +160,7 @@ metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-clas
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
 END
-  for number in {1..16}; do
+  for number in {1..32}; do
     mkdir -p "volumes/$number"
     cat <<END
 ---

@@ -3,104 +3,23 @@ Helm installs the release's image on a real Kubernetes, while flights come from 
 of the Service. Several of the faults have stopped or split clusters of Akka or Orleans."""
 
 import contextlib
-import fcntl
 import json
-import pathlib
 import re
-import tempfile
 import time
 import unittest
 
 import tools
-import bare_debian
 import node
 import prometheus
 import requirements
 import topics
-from broker import Broker
-from load import FLIGHT, Load
-from release import Release, is_ready
+from kubernetes_case import DURABLE, PARTITIONS, KubernetesCase, needs, setUpModule  # noqa: F401
+from load import FLIGHT
+from release import is_ready
 from waiting import let_pass
 
-PARTITIONS = 12
 OUTAGE_SECONDS = 45  # longer than the liveness probe tolerates a failure
-DURABLE = 'durability = "state"\nrequest_window = "1h"\n'  # the clients retry for as long as a fault lasts
 ZONE_LABEL = "topology.kubernetes.io/zone"
-
-
-class KubernetesCase(unittest.TestCase):
-    """All cases share the node and the broker. Each has its own namespace and source topic."""
-
-    namespace = None
-
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.topic = f"{self.namespace}-flights"
-        topics.create(self.broker.bootstrap, {self.topic: PARTITIONS})
-        if self.namespace != "default":
-            self.node.run("kubectl", "create", "namespace", self.namespace)
-        restricted = "pod-security.kubernetes.io/enforce=restricted"
-        self.node.run("kubectl", "label", "namespace", self.namespace, restricted)
-        self.values = {"kafka": {"bootstrapServers": self.broker.bootstrap}}
-        self.values["tokens"] = {"app": ["call:aircraft"]}
-        self.orders = self.release("orders")
-
-    def release(self, name):
-        release = Release(self.node, self.namespace, name)
-        self.addCleanup(release.uninstall)
-        return release
-
-    def application(self, source="", type_keys=DURABLE):
-        """The chart's app.toml. `source` is added to the source's keys, and `type_keys` to the type's."""
-        text = (tools.CHART / "app.toml").read_text()
-        text = text.replace('topics = ["flights"]', f'topics = ["{self.topic}"]\n{source}')
-        return text.replace('durability = "state"', type_keys)
-
-    def apply(self, release, source="", type_keys=DURABLE):
-        release.upgrade(application={"file": self.application(source, type_keys)})
-
-    def follow_manual(self, heading, **replacements):
-        """Runs the first script below the heading, in the test's folder."""
-        page = (tools.ROOT / "docs/operations/kubernetes.md").read_text()
-        script = re.search(rf"## {heading}\n.*?```sh\n(.*?)```", page, re.S)[1]
-        for old, new in (replacements | {"deploy/helm": str(tools.CHART)}).items():
-            script = script.replace(old, new)
-        script = re.sub(r"\b(kubectl|helm) (?=[a-z])", rf"\1 --namespace {self.namespace} ", script)
-        folders = self.package / "usr/bin", *(each.parent for each in self.node.programs.values()), "/usr/bin"
-        environment = self.node.environment | {"PATH": ":".join(map(str, folders))}
-        return tools.run("sh", "-ec", script, cwd=self.folder, env=environment, timeout=900)
-
-    def deploy(self, **options):
-        application = {"file": self.application(f'group = "{self.namespace}"', **options)}
-        self.orders.install(self.values | {"application": application})
-        self.orders.settle(3)
-
-    def start_load(self):
-        clients = [self.orders.client("app") for _ in range(4)]
-        self.load = self.enterContext(contextlib.closing(Load(self.broker.bootstrap, self.topic, clients)))
-
-    def check_flights(self, release, group, expected):
-        bootstrap = self.broker.bootstrap
-        ends = topics.watermarks(bootstrap, self.topic)
-        release.wait(lambda: topics.committed(bootstrap, group, self.topic) == ends, "all is committed")
-        with contextlib.closing(release.client("app")) as client:
-            for aircraft, flights in expected.items():
-                status, text = client.request("POST", f"/v1/call/aircraft/{aircraft}/summary", "{}")
-                self.assertEqual((200, flights), (status, json.loads(text).get("flights")), aircraft)
-
-    def zones(self, release):
-        return {member.get("zone") for member in release.members()}
-
-
-def setUpModule():
-    folder = pathlib.Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
-    files = bare_debian.files_to_test(folder / "files", "--release")
-    (image,), (deb,) = files.glob("*.oci.tar"), files.glob("*.deb")
-    KubernetesCase.package = folder / "package"
-    tools.run("dpkg-deb", "--extract", deb, KubernetesCase.package)
-    KubernetesCase.node = unittest.enterModuleContext(node.Node()).start(image)
-    KubernetesCase.broker = unittest.enterModuleContext(Broker(ip=node.ADDRESS))
-    topics.create(KubernetesCase.broker.bootstrap, {"flights.alerts": 2})
 
 
 class Operations(KubernetesCase):
@@ -154,7 +73,7 @@ class Operations(KubernetesCase):
 
     def kill_all_and_change_addresses(self):
         self.node.kill_hosts("orders-shoal-")
-        self.orders.delete_pods("--all")
+        self.orders.delete_pods(*self.orders.pods())
 
     def new_pod_reaches_only_kafka(self):
         """It must not form a second cluster."""
@@ -242,6 +161,12 @@ class TwoReleases(KubernetesCase):
         self.follow_manual("Your own Secrets", orders=release.release, default=self.namespace)
         return {kind: f"{release.name}-{kind}" for kind in ("keys", "tokens", "tls")}
 
+    def rotate_the_cluster_key(self):
+        self.follow_manual("Rotate the cluster key")
+        self.orders.settle(3)
+        files = self.orders.kubectl("exec", "orders-shoal-0", "--", "grep", "-rh", ".", "/etc/shoal")
+        self.assertIn(f"secret {(self.folder / 'new.key').read_text()}", files)
+
     def test_they_share_a_namespace_and_a_kafka_but_nothing_else(self):
         """The second also has its own Secrets, no volumes, and the pod label of a newer Kubernetes."""
         billing = self.release("billing")
@@ -254,6 +179,7 @@ class TwoReleases(KubernetesCase):
         self.start_load()
         billing.delete_pods("billing-shoal-0")
         billing.settle(2)
+        self.rotate_the_cluster_key()
         self.load.stop()
         self.assertEqual([], self.load.failures)
         self.check_flights(self.orders, self.namespace, self.load.produced + self.load.called)
@@ -261,156 +187,6 @@ class TwoReleases(KubernetesCase):
         names = topics.counts(topics.admin(self.broker.bootstrap))
         for release in ("orders", "billing"):
             self.assertIn(f"shoal.neighbours.{release}.journal-aircraft", names)
-
-
-class FromGit(KubernetesCase):
-    """The first release is made of rendered manifests. Helm manages the one that is restored from it."""
-
-    namespace = "git"
-
-    def commit(self, **values):
-        self.values |= values
-        (self.folder / "values.yaml").write_text(json.dumps(self.values))
-
-    def sync(self, application):
-        """Raises AssertionError with the Job's log if it fails."""
-        self.commit(application=application)
-        self.follow_manual("From Git")
-        annotations = self.orders.get("statefulset", self.orders.name)["metadata"]["annotations"]
-
-        def outcome():
-            status = self.orders.get("job", annotations["shoal/apply-job"])["status"]
-            return {each["type"] for each in status.get("conditions", [])} & {"Complete", "Failed"}
-
-        assert self.orders.wait(outcome, "the Job ends") == {"Complete"}, self.orders.job_log("apply")
-
-    def revision(self, release):
-        """Its number, and the version of its module."""
-        history = release.kubectl("exec", f"{release.name}-0", "--", "shoal", "app", "history")
-        newest = re.search(r"module aircraft .*(1\.\d\.0)", history)
-        return int(re.match(r"revision (\d+)", history)[1]), newest[1]
-
-    def with_module(self, path, **modules):
-        text = re.sub(r'path = ".*"', f'path = "{path}"', self.first["file"])
-        return {"file": text, "modules": modules}
-
-    def upgrade_and_roll_back(self, release, change, roll_back, newer):
-        (number, version), pods = self.revision(release), release.pods()
-        change(newer)
-        upgraded = self.revision(release)
-        self.assertEqual((number + 1, "1.1.0"), upgraded)
-        without_sink = newer | {"file": newer["file"].partition("[[sinks]]")[0]}
-        damaged = self.with_module("damaged.so", configMap="modules", image="")
-        for bad, reason in ((without_sink, "alerts"), (damaged, "truncated")):
-            with self.assertRaisesRegex(AssertionError, reason):
-                change(bad)
-            self.assertEqual(upgraded, self.revision(release))
-        roll_back()
-        self.assertEqual((number + 2, version), self.revision(release))
-        uids = [[pod["metadata"]["uid"] for pod in each.values()] for each in (pods, release.pods())]
-        self.assertEqual(*uids, "no pod is replaced")
-
-    def create_modules_and_claim(self):
-        newer = self.package / "usr/lib/shoal/modules/aircraft-1.1.so"
-        (self.folder / "damaged.so").write_bytes(newer.read_bytes()[:9000])
-        files = f"--from-file={newer}", f"--from-file={self.folder}/damaged.so"
-        self.orders.kubectl("create", "configmap", "modules", *files)
-        claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "exports"}}
-        claim["spec"] = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-        self.orders.kubectl("create", "--filename", "-", input=json.dumps(claim))
-
-    def install_three_times(self):
-        seen = []
-        for _ in range(3):
-            self.sync(self.first)
-            self.orders.settle(3)
-            secrets = [self.orders.secret(kind) for kind in ("keys", "tokens", "tls")]
-            seen.append((secrets, self.revision(self.orders)))
-        self.assertEqual([(secrets, (1, "1.0.0"))] * 3, seen)
-        text = tools.run("openssl", "x509", "-noout", "-ext", "subjectAltName", input=secrets[2]["tls.crt"])
-        names = [f"orders-shoal{suffix}" for suffix in ("", ".git", ".git.svc", ".git.svc.cluster.local")]
-        self.assertCountEqual([*names, "localhost", "shoal.example"], re.findall(r"DNS:([\w.-]+)", text))
-
-    def export_on_schedule(self):
-        """The copy command lists what it would copy."""
-        export = {"schedule": "* * * * *", "claim": "exports", "keep": 1}
-        self.commit(export=export | {"copy": {"command": ["sh", "-c", "echo copying /exports/*/manifest"]}})
-        self.sync(self.first)
-        self.orders.kubectl("create", "job", "by-hand", "--from=cronjob/orders-shoal-export")
-        self.orders.wait(lambda: "copying" in self.orders.job_log("export"), "an export by hand is copied")
-        self.orders.wait(
-            lambda: re.search(r"(?s)^(?=.*deleted 2)(?=.*copying \S+\n)", self.orders.job_log("export")),
-            "a scheduled export has replaced the former one",
-        )
-
-    def overlap_an_export(self):
-        """The test takes the lock of a running export, on the node's volume."""
-        self.orders.kubectl("patch", "cronjob/orders-shoal-export", "--patch", '{"spec": {"suspend": true}}')
-        (path,) = self.node.folder.glob("volumes/*/.lock")
-        with open(path) as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            exports = sorted(path.parent.iterdir())
-            self.orders.kubectl("create", "job", "overlapping", "--from=cronjob/orders-shoal-export")
-            self.orders.wait(lambda: "still running" in self.orders.job_log("export"), "the export gives up")
-            self.orders.kubectl("delete", "job", "overlapping", "--cascade=foreground")
-            self.assertEqual(exports, sorted(path.parent.iterdir()))
-
-    def stop_first_release(self):
-        selector = "--selector=app.kubernetes.io/instance=orders"
-        self.orders.kubectl("delete", "cronjob,statefulset", selector, "--cascade=foreground")
-
-    def restore(self):
-        self.stop_first_release()
-        self.commit(export={"claim": "exports"})
-        restored = self.release("restored")
-        self.follow_manual("Backups")
-        restored.settle(3)
-        return restored
-
-    def lose_the_keys(self, release):
-        keys = release.secret("keys")
-        release.kubectl("delete", "secret", f"{release.name}-keys")
-        release.upgrade()
-        release.wait(lambda: "has no module.key" in release.job_log("secrets"), "the Job refuses")
-        self.assertFalse(release.kubectl("get", "secret", f"{release.name}-keys", "--ignore-not-found"))
-        literals = (f"--from-literal={key}={value}" for key, value in keys.items())
-        release.kubectl("create", "secret", "generic", f"{release.name}-keys", *literals)
-
-    def replace_a_token_and_the_certificate(self, release):
-        tokens, tls = release.secret("tokens"), release.secret("tls")
-        release.kubectl("delete", "secret", f"{release.name}-tls")
-        release.upgrade(tokens={"app": [], "other": ["call:aircraft"]})
-        release.settle(3)
-        self.assertNotEqual(tls, release.secret("tls"))
-        self.assertEqual({"app.token", "other.token"}, tokens.keys() ^ release.secret("tokens").keys())
-        self.assertEqual(200, release.request("other", "POST", "/v1/call/aircraft/N1/summary", "{}")[0])
-
-    def test_nothing_is_lost(self):
-        self.first = {"file": self.application(f'group = "{self.namespace}"')}
-        self.commit(tls={"extraNames": ["shoal.example"]})
-        self.addCleanup(self.stop_first_release)
-        self.create_modules_and_claim()
-        self.install_three_times()
-        self.start_load()
-        image = self.orders.pods()["orders-shoal-0"]["spec"]["containers"][0]["image"]
-        newer = self.with_module("aircraft-1.1.so", image=image, directory="/usr/lib/shoal/modules")
-        self.upgrade_and_roll_back(self.orders, self.sync, lambda: self.sync(self.first), newer)
-        self.follow_manual("Rotate the module key")
-        self.assertEqual((self.folder / "new.key").read_text(), self.orders.secret("keys")["module.key"])
-        self.export_on_schedule()
-        self.overlap_an_export()
-        self.orders.settle(3)
-        self.load.stop()
-        self.assertEqual(([], False), (self.load.failures, any(self.orders.restarts().values())))
-        self.check_flights(self.orders, self.namespace, self.load.produced + self.load.called)
-
-        restored = self.restore()
-        newer = self.with_module("aircraft-1.1.so", configMap="modules")
-        steps = (lambda to: restored.upgrade(application=to)), (lambda: restored.helm("rollback", "2"))
-        self.upgrade_and_roll_back(restored, *steps, newer)
-        self.check_flights(restored, self.namespace, self.load.produced)
-        self.lose_the_keys(restored)
-        self.replace_a_token_and_the_certificate(restored)
 
 
 class WithoutJournal(KubernetesCase):
@@ -424,7 +200,7 @@ class WithoutJournal(KubernetesCase):
         self.orders.settle(4)
         self.orders.kubectl("delete", "rolebinding", self.orders.name)
         self.node.kill_hosts("orders-shoal-")
-        self.orders.delete_pods("--all")
+        self.orders.delete_pods(*self.orders.pods())
         self.orders.settle(4)
         self.assertEqual(200, self.orders.request("app", "POST", "/v1/call/aircraft/N1/summary", "{}")[0])
         self.assertFalse(any(self.zones(self.orders)))
@@ -482,13 +258,6 @@ class Monitoring(KubernetesCase):
             series, label = re.fullmatch(r"label_values\((.*), (\w+)\)", variable["query"]).groups()
             values = server.api(f"label/{label}/values", **{"match[]": prometheus.expand(series)})
             self.assertTrue(values, variable["name"])
-
-
-def needs():
-    node.needs()
-    requirements.check()
-    tools.helm()
-    tools.prometheus()
 
 
 if __name__ == "__main__":

@@ -15,15 +15,22 @@ require() {
   exit 1
 }
 
-write_cluster_key() {
+# Takes a secret key in hex, and prints its key file.
+key_pair() {
   pkcs8_header=302e020100300506032b656e04220420  # of an X25519 key (RFC 8410)
-  require keys/cluster.secret
-  secret=$(cat $secrets/keys/cluster.secret)
-  public=$(printf %s "$pkcs8_header$secret" | tr a-f A-F | basenc --decode --base16 |
+  public=$(printf %s "$pkcs8_header$1" | tr a-f A-F | basenc --decode --base16 |
     openssl pkey -inform DER -pubout -outform DER | tail -c 32 | basenc --base16 | tr A-F a-f)
-  printf 'public %s\nsecret %s\n' "$public" "$secret" >cluster.key
+  printf 'public %s\nsecret %s\n' "$public" "$1"
+}
+
+# The Secret has a key per line. The host uses the first, and admits all.
+write_cluster_keys() {
+  require keys/cluster.secret
   rm -f allowed-keys
-  shoal key allow allowed-keys "$STATEFUL_SET-*" cluster.key >/dev/null
+  grep . $secrets/keys/cluster.secret | tac | while read -r secret; do
+    key_pair "$secret" >cluster.key
+    shoal key allow allowed-keys "$STATEFUL_SET-*" cluster.key >/dev/null
+  done
 }
 
 write_tokens() {
@@ -56,7 +63,7 @@ look_up_zone() {
 }
 
 if grep -q "$secrets/keys/module.key" $chart/shoal.toml; then require keys/module.key; fi
-if grep -q /etc/shoal/cluster.key $chart/shoal.toml; then write_cluster_key; fi
+if grep -q /etc/shoal/cluster.key $chart/shoal.toml; then write_cluster_keys; fi
 if [ -e $chart/rights ]; then write_tokens; fi
 
 cat $chart/shoal.toml >shoal.toml
