@@ -66,16 +66,19 @@ def reserve(port):
     return True
 
 
+def is_free(port):
+    with socket.socket() as one:
+        return one.connect_ex(("127.0.0.1", port)) != 0 and reserve(port)
+
+
 def free_ports(count):
-    """Ports that nobody listens on now, below those that the kernel gives to connections: where many hosts
-    start at once, the connection of one would else take the port that another is about to listen on."""
-    ports = []
-    while len(ports) < count:
-        port = random.choice(FREE_PORTS)
-        with socket.socket() as one:
-            if one.connect_ex(("127.0.0.1", port)) != 0 and reserve(port):
-                ports.append(port)
-    return ports
+    """Consecutive ports that nobody listens on now, below those that the kernel gives to connections: where
+    many hosts start at once, the connection of one would else take the port on which another will listen."""
+    while True:
+        first = random.randrange(len(FREE_PORTS) - count)
+        ports = list(FREE_PORTS[first : first + count])
+        if all(map(is_free, ports)):
+            return ports
 
 
 class Broker:

@@ -14,6 +14,7 @@ import tempfile
 import unittest
 
 from test_release import ROOT, bare_debian, installed, requirements, run, wait_until
+from broker import free_ports
 
 WORKFLOW = (ROOT / ".github/workflows/release.yaml").read_text()
 PYPISERVER = "2.4.0"
@@ -22,11 +23,6 @@ REGISTRY = """
 mkdir "$0" && cd "$0" && apt-get download docker-registry && dpkg-deb --extract ./*.deb . && ln -s usr/bin bin
 """
 WITHOUT_SIGSTORE = "--use-signing-config=false", "--tlog-upload=false"
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return server.getsockname()[1]
 
 
 def is_listening(port):
@@ -55,7 +51,7 @@ class Publish(unittest.TestCase):
         wait_until(lambda: is_listening(port), f"{words[0]} listens")
 
     def start_registry(self):
-        port = free_port()
+        (port,) = free_ports(1)
         new_key = "-newkey", "rsa:2048", "-nodes", "-keyout", "tls.key", "-subj", "/CN=registry"
         names = "-addext", "subjectAltName=IP:127.0.0.1"
         self.command("openssl", "req", "-x509", *new_key, *names, "-out", "ca.crt")
@@ -71,7 +67,8 @@ class Publish(unittest.TestCase):
     def start_index(self):
         script = f'"$0" -m venv "$1" && "$1/bin/pip" install pypiserver=={PYPISERVER}'
         words = ["sh", "-c", script, sys.executable]
-        python, port = installed(f"pypiserver-{PYPISERVER}", lambda to: [*words, to]) / "python", free_port()
+        python = installed(f"pypiserver-{PYPISERVER}", lambda to: [*words, to]) / "python"
+        (port,) = free_ports(1)
         (self.folder / "index").mkdir()
         options = f"--port={port}", "--interface=127.0.0.1", "--authenticate=.", "--passwords=."
         self.serve(port, python, "-m", "pypiserver", "run", *options, "index")

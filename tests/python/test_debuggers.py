@@ -16,6 +16,7 @@ import unittest
 import urllib.request
 
 import environment
+from broker import free_ports
 from shoal_host import SHOAL
 
 environment.activate("debugpy==1.8.23")
@@ -31,15 +32,10 @@ class Counter(shoal.Entity):
 OUTLAST_TIMEOUT = "__import__('threading').Event().wait(1) or amount * 111111"
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
-
-
 class Debuggers(unittest.TestCase):
     def start(self, *words):
         self.project = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-debug-")))
-        self.port, self.screen = free_port(), b""
+        self.port, self.screen = free_ports(1)[0], b""
         (self.project / "counter.py").write_text(SOURCE)
         (self.project / "pyproject.toml").write_text('[project]\nname = "counter"')
         modules = '[{path = "counter.shoal", config = {turn_timeout = "300ms"}}]'
@@ -77,7 +73,7 @@ class Debuggers(unittest.TestCase):
         self.assertEqual(-7, reply.result(120))
 
     def test_debugpy(self):
-        port, numbers, messages = free_port(), itertools.count(1), []
+        port, numbers, messages = free_ports(1)[0], itertools.count(1), []
         self.start("--debugpy", str(port))
         link = self.enterContext(socket.create_connection(("127.0.0.1", port), 120)).makefile("rwb")
 

@@ -11,27 +11,16 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 
+from broker import free_ports  # noqa: E402
 from shoal_host import Host  # noqa: E402
 
 IDS = [f"N{number}" for number in range(24)]
 FLIGHT = {"origin": "JFK", "dest": "LAX", "distance": 1, "time_hour": "2013-01-01T10:00:00Z"}
 
 
-def free_ports(count):
-    """Returns the first of consecutive ports below those that the kernel assigns."""
-    for first in range(20_000 + os.getpid() % 500 * 20, 32_000, count):
-        try:
-            for port in range(first, first + count):
-                socket.create_server(("127.0.0.1", port)).close()
-            return first
-        except OSError:
-            continue
-    raise RuntimeError("no ports are free")
-
-
 class Processes(unittest.TestCase):
     def setUp(self):
-        self.port = free_ports(6)
+        self.port = free_ports(6)[0]
         tables = {
             "modules": [{"path": os.environ["SHOAL_AIRCRAFT_MODULE"]}],
             "types.aircraft": {"durability": "state", "shards": 6},
