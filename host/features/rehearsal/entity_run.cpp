@@ -20,8 +20,6 @@ namespace {
 
 using engine::DeadLetterReason;
 
-constexpr std::size_t row_description_bytes_max = 256 * 1024 * 1024;
-
 Encoded as_text(std::string_view text) { return {std::string(text)}; }
 Encoded as_json(auto value) { return {fmt::format("{}", value), SHOAL_CODEC_JSON}; }
 Encoded as_body(shoal_bytes bytes, shoal_codec codec = unknown_codec) {
@@ -30,7 +28,7 @@ Encoded as_body(shoal_bytes bytes, shoal_codec codec = unknown_codec) {
 
 std::optional<Encoded> describe_row(const modules::EntityType& type, std::string_view key,
                                     std::string_view value) {
-  const modules::BoundedWriter json(row_description_bytes_max);
+  const modules::BoundedWriter json(engine::description_bytes_max);
   if (!type.behaviour.describes_rows() ||
       type.behaviour.describe_row({to_bytes(key), to_bytes(value)}, json.abi()) != SHOAL_STATUS_OK)
     return std::nullopt;
