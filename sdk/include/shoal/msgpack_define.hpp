@@ -16,9 +16,12 @@
 #include <deque>
 #include <forward_list>
 #include <list>
+#include <map>
 #include <msgpack.hpp>
+#include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -28,29 +31,43 @@
 
 namespace shoal::detail {
 
-// The library resizes a sequence before it reads the elements, each of which may take one byte of input. The
-// sequences of large elements in a message therefore share a budget.
-inline constexpr std::size_t sequence_bytes_per_input_byte = 64;
-inline constexpr std::size_t sequence_bytes_min = std::size_t{4} << 20;
-inline thread_local std::size_t* sequence_budget = nullptr;  // null unless the SDK is decoding
+// An element of any size may take one byte of input. The containers of large elements in a message therefore
+// share a budget.
+inline constexpr std::size_t container_bytes_per_input_byte = 64;
+inline constexpr std::size_t container_bytes_min = std::size_t{4} << 20;
+inline thread_local std::size_t* container_budget = nullptr;  // null unless the SDK is decoding
 
 template <class T>
-concept LargeElement = (sizeof(T) > sequence_bytes_per_input_byte);
+concept LargeElement = (sizeof(T) > container_bytes_per_input_byte);
+
+inline void spend_container_budget(std::size_t bytes) {
+  if (container_budget == nullptr) return;
+  if (bytes > *container_budget)
+    throw DecodeError("the elements need too much memory for the message's size");
+  *container_budget -= bytes;
+}
 
 struct BudgetedSequence {
   template <class Sequence>
   const ::msgpack::object& operator()(const ::msgpack::object& array, Sequence& sequence) const {
     if (array.type != ::msgpack::type::ARRAY) throw ::msgpack::type_error();
-    if (sequence_budget != nullptr) {
-      const std::size_t bytes = array.via.array.size * sizeof(typename Sequence::value_type);
-      if (bytes > *sequence_budget)
-        throw DecodeError("the arrays need too much memory for the message's size");
-      *sequence_budget -= bytes;
-    }
+    spend_container_budget(array.via.array.size * sizeof(typename Sequence::value_type));
     sequence.resize(array.via.array.size);
     const ::msgpack::object* next = array.via.array.ptr;
     for (auto& element : sequence) (next++)->convert(element);
     return array;
+  }
+};
+
+struct BudgetedMap {
+  template <class Map>
+  const ::msgpack::object& operator()(const ::msgpack::object& entries, Map& map) const {
+    if (entries.type != ::msgpack::type::MAP) throw ::msgpack::type_error();
+    spend_container_budget(entries.via.map.size * sizeof(typename Map::mapped_type));
+    map.clear();
+    for (const ::msgpack::object_kv& entry : std::span(entries.via.map.ptr, entries.via.map.size))
+      entry.val.convert(map[entry.key.as<typename Map::key_type>()]);
+    return entries;
   }
 };
 
@@ -72,11 +89,11 @@ struct MsgpackConversion<T> {
     parser.finish();
     // A std::string_view member then refers to the input instead of the tree.
     const auto refers_to_input = [](::msgpack::type::object_type, std::size_t, void*) { return true; };
-    std::size_t budget = sequence_bytes_min + sequence_bytes_per_input_byte * bytes.size();
+    std::size_t budget = container_bytes_min + container_bytes_per_input_byte * bytes.size();
     const struct Scope {
-      ~Scope() { sequence_budget = outer; }
+      ~Scope() { container_budget = outer; }
       std::size_t* outer;
-    } scope{std::exchange(sequence_budget, &budget)};
+    } scope{std::exchange(container_budget, &budget)};
     try {
       ::msgpack::unpack(bytes.data(), bytes.size(), +refers_to_input)->convert(value);
     } catch (const ::msgpack::type_error&) {
@@ -99,3 +116,10 @@ struct msgpack::adaptor::convert<std::list<T, Allocator>> : shoal::detail::Budge
 template <class T, class Allocator>
   requires shoal::detail::LargeElement<T>
 struct msgpack::adaptor::convert<std::forward_list<T, Allocator>> : shoal::detail::BudgetedSequence {};
+template <class Key, class T, class Less, class Allocator>
+  requires shoal::detail::LargeElement<T>
+struct msgpack::adaptor::convert<std::map<Key, T, Less, Allocator>> : shoal::detail::BudgetedMap {};
+template <class Key, class T, class Hash, class Equal, class Allocator>
+  requires shoal::detail::LargeElement<T>
+struct msgpack::adaptor::convert<std::unordered_map<Key, T, Hash, Equal, Allocator>>
+    : shoal::detail::BudgetedMap {};

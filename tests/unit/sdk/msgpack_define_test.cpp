@@ -9,8 +9,10 @@
 #include <deque>
 #include <forward_list>
 #include <list>
+#include <map>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "shoal/json.hpp"
@@ -103,6 +105,22 @@ void expect_bounded() {
   EXPECT_EQ(std::next(film.frames.begin())->number, 8);
   EXPECT_THROW(shoal::decode<Film<Frames>>(shoal::msgpack, "\x91\xDC\x01\x01" + std::string(257, '\x90')),
                shoal::DecodeError);
+}
+
+template <class Frames>
+void expect_bounded_map() {
+  const auto film = shoal::decode<Film<Frames>>(shoal::msgpack, "\x91\x82\x01\x91\x07\x02\x91\x08");
+  EXPECT_EQ(film.frames.size(), 2U);
+  EXPECT_EQ(film.frames.at(2).number, 8);
+  std::string many = std::string("\x91\xDE") + '\0' + '\x7F';
+  for (char key = 0; key < '\x7F'; ++key) many += {key, '\x90'};
+  EXPECT_THAT([&] { shoal::decode<Film<Frames>>(shoal::msgpack, many); },
+              testing::ThrowsMessage<shoal::DecodeError>(testing::HasSubstr("too much memory")));
+}
+
+TEST(MsgpackDefine, ASmallMessageCannotAllocateALargeMap) {
+  expect_bounded_map<std::map<int, Frame>>();
+  expect_bounded_map<std::unordered_map<int, Frame>>();
 }
 
 TEST(MsgpackDefine, ASmallMessageCannotAllocateALargeSequence) {
