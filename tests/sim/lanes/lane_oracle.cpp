@@ -96,14 +96,6 @@ void LaneOracle::refused(const SunkRecord& record) {
   refused_.insert(numbers_of(std::string_view(record.value).substr(at + verb.size())).front());
 }
 
-bool LaneOracle::awaits_reminder(const std::map<std::string, Numbers>& last) const {
-  for (const auto& [number, note] : notes_) {
-    if (note.is_reminder && has(last.at(note.entity), *note.told_by) && !has(last.at(note.entity), number))
-      return true;
-  }
-  return false;
-}
-
 void LaneOracle::check_end(const std::map<std::string, Numbers>& last) {
   for (const auto& [entity, numbers] : last) {
     for (const std::uint64_t number : numbers) {

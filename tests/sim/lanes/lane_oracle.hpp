@@ -51,8 +51,6 @@ class LaneOracle {
   void expect_all_tells() { expects_tells_ = true; }
   // In quiet: what every entity has at last. All must have been asked.
   void check_end(const std::map<std::string, Numbers>& last);
-  // Whether an entity has set a reminder whose turn it does not have yet.
-  bool awaits_reminder(const std::map<std::string, Numbers>& last) const;
   void breach(const std::string& what) { breaches_.push_back(what); }
 
   // The topic of these is another one: whether they were taken or not is the past.

@@ -116,20 +116,14 @@ void LaneWorld::end_in_quiet() {
   topics_.refuses = false;
   read_all(first);
   // All shards have their logs: what they send again comes with the next ticks.
-  std::int64_t opened_ns = now_ns_;
+  const std::int64_t opened_ns = now_ns_;
   const auto is_done = [&] {
     return first.sender().is_idle() && !first.has_tells() && !first.has_refused() &&
            !first.awaits_transaction() && now_ns_ - opened_ns > settle_ns;
   };
   if (!run_quietly("acknowledgements", is_done)) return;
   if (plan_.has_skips) read_retained_letters(first);
-  std::map<std::string, Numbers> last = read_all(first);
-  // A reminder may be late without being lost.
-  for (int round = 0; round < 5 && oracle_.breaches().empty() && oracle_.awaits_reminder(last); ++round) {
-    opened_ns = now_ns_;
-    if (!run_quietly("reminders", is_done)) return;
-    last = read_all(first);
-  }
+  const std::map<std::string, Numbers> last = read_all(first);
   if (!oracle_.breaches().empty()) return;
   oracle_.check_end(last);
   if (plan_.closes_shards && !close_and_open_all(first, last)) return;

@@ -52,12 +52,15 @@ void Wakeups::set_watermark(std::int64_t time_ms) const {
 }
 
 // An alarm overtakes the mailbox, which may never be empty. All timed input in there is later than the alarm.
+// An entity whose state has just arrived is `replaying` without messages. If its reminder waited, the entity
+// could be evicted again each time.
 bool Wakeups::has_to_wait(const Entity& entity, const Reminders::Due& due) const {
   const Attachment* attachment = entities_.attachment_of(entity);
   if (!waiting_.has_to_wait(attachment)) return false;
   const bool is_running =
       attachment->mode == EntityMode::running || attachment->mode == EntityMode::replaying;
-  return due.name != alarm_name || !is_running || attachment->retries > 0;
+  if (!is_running || attachment->retries > 0) return true;
+  return due.name != alarm_name && (context_.blocks() || !attachment->waiting.empty());
 }
 
 TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {

@@ -11,7 +11,7 @@ Wakeups wakeups_of(FakeLife& fake) {
   return {fake.context, fake.entities, fake.activity, fake.waiting, fake.states, fake.snapshots, fake.life};
 }
 
-TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
+TEST(WakeupsPart, AReminderRunsAsSoonAsTheStateOfItsEntityHasArrived) {
   FakeLife fake(ShardKind::durable);
   Wakeups wakeups = wakeups_of(fake);
   Reminders& reminders = fake.context.journal->reminders();
@@ -24,10 +24,21 @@ TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
   EXPECT_EQ(fake.store.asked, Texts{"a"});
   wakeups.states_fetched(fake.turn, answer_of("a", "stored"));
   EXPECT_EQ(fake.object("a"), "stored");
-  fake.life.take_waiting(fake.shared_state.ready.at(0));
-  wakeups.run_reminder(fake.turn, reminders.due(1'000).value());
+  wakeups.run_reminder(fake.turn, reminders.due(0).value());
   EXPECT_EQ(fake.calls, Texts{"reminder a"});
   EXPECT_EQ(reminders.size(), 0U);
+}
+
+TEST(WakeupsPart, AReminderWaitsForAMessageThatCameWhileTheStateWasRead) {
+  FakeLife fake(ShardKind::durable);
+  Wakeups wakeups = wakeups_of(fake);
+  Entity& entity = fake.snapshots.await_state(nullptr, "a", hash_of("a"));
+  queue_tell(fake.waiting, fake.turn, entity, "waits");
+  wakeups.states_fetched(fake.turn, answer_of("a", "stored"));
+  fake.context.begin(fake.turn, SHOAL_PHASE_RECEIVE, entity);
+  fake.context.prepare(fake.turn, entity, fake.entities.attachment_of(entity));
+  ASSERT_EQ(fake.life.construct(fake.turn, entity).status, SHOAL_STATUS_OK);
+  EXPECT_FALSE(wakeups.can_remind({"a", "ring", 0, {}}));
 }
 
 TEST(WakeupsPart, AnAlarmWhoseStateHasArrivedDoesNotWaitBehindThoseOfTheSameTime) {
