@@ -2,6 +2,7 @@
 store, what was answered for is there. Method: a real host that may have few entities active serves many; it
 is killed again and again, and its store is deleted, damaged and taken by another host."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -132,7 +133,13 @@ class StateStore(unittest.TestCase):
             code, out, err = host.shoal("entity", "list", kind, "--states", "--limit", "1000")
             self.assertEqual((0, 200), (code, len(out.splitlines())), err)
         self.assertGreater(host.status()["state_store"]["rebuilds_total"], 0)
-        self.expect_many(host)
+        # The store may have been recreated after a shard was listed. That shard then refuses one ask.
+        for kind, number in itertools.product(TYPES, range(200)):
+            expected = (200, {"sum": number + 100, "changes": 1})
+            if (answer := host.ask(kind, f"e{number}", "look", {}))[0] == 503:
+                host.wait_equal(expected, lambda: host.ask(kind, f"e{number}", "look", {}), "the retry")
+            else:
+                self.assertEqual(expected, answer)
 
     def test_two_hosts_do_not_share_one(self):
         host = self.make_host().start_ready()
