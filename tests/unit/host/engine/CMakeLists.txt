@@ -46,6 +46,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     entities/memory/entity_activity_test.cpp
     entities/memory/inactive_states_test.cpp
     entities/memory/passivation_test.cpp
+    entities/memory/shedding_test.cpp
     entities/ordered_asks_test.cpp
     entities/shard_context_test.cpp
     entities/shard_entities_test.cpp
@@ -156,7 +157,6 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     tell_test.cpp
     waiting_test.cpp
     workers_test.cpp
-    entities/memory/shedding_test.cpp
     messages/inbox_test.cpp
     counters/dead_letter_log_test.cpp
     counters/turn_watch_test.cpp

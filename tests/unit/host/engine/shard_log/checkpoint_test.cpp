@@ -83,7 +83,7 @@ class RecoveredCheckpointTest : public CheckpointTest {
     recovered_.claimed(claimed);
   }
   void replay(std::initializer_list<std::pair<journal::RecordKind, std::size_t>> records) {
-    for (const auto& [kind, bytes] : records) recovered_.replayed({.kind = kind}, bytes);
+    for (const auto& [kind, bytes] : records) recovered_.replayed({{}, {}, {}, kind}, bytes);
   }
   void expect_due_after(std::size_t bytes) {
     appender_.replayed(bytes - 1);

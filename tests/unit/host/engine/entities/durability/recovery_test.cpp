@@ -64,9 +64,8 @@ struct ResumedRecoveryPart : RecoveryPart {
     states.store_opened(mark);
   }
   void begin_at(std::uint64_t sequence) {
-    recovery.replay(turn,
-                    {{.sequence = journal::Sequence{sequence}, .kind = journal::RecordKind::light_begin},
-                     journal::LightBegin{}});
+    const journal::RecordHeader header{{}, {}, journal::Sequence{sequence}, journal::RecordKind::light_begin};
+    recovery.replay(turn, {header, journal::LightBegin{}});
   }
 };
 
