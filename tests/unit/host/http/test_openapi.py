@@ -174,6 +174,15 @@ class OpenApi(unittest.TestCase):
         sent.update(headers or {})
         return Exchange(self.port, method, target, sent, body)
 
+    def over_the_rate(self, path, method):
+        """A cheap request empties the token's bucket, which may refill while a slow route answers."""
+        hasty = {"Authorization": "Bearer hasty"}
+        for _ in range(99):
+            self.ask_for("/v1/no-such-path", "GET", headers=hasty)
+            if (exchange := self.ask_for(path, method, headers=hasty)).status == 429:
+                return exchange
+        self.fail(f"{method} {path} is not limited")
+
     def of_every_route(self, path, method):
         """What any route can answer."""
         yield self.ask_for(path, method)
@@ -184,8 +193,7 @@ class OpenApi(unittest.TestCase):
         if path not in ("/livez", "/readyz"):
             for token in ("wrong", "nobody"):
                 yield self.ask_for(path, method, headers={"Authorization": f"Bearer {token}"})
-            hasty = (self.ask_for(path, method, headers={"Authorization": "Bearer hasty"}) for _ in range(99))
-            yield next(exchange for exchange in hasty if exchange.status == 429)
+            yield self.over_the_rate(path, method)
         if method == "DELETE":
             yield self.ask_for(path, method, headers={"Origin": "http://127.0.0.1"})
         if method in ("POST", "PUT"):
