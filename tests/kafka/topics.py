@@ -12,7 +12,10 @@ Record = collections.namedtuple("Record", "partition offset key value headers ti
 
 
 def admin(bootstrap):
-    return AdminClient({"bootstrap.servers": bootstrap})
+    """A client that knows the controller. A fenced broker names none, and librdkafka does not ask again."""
+    client = AdminClient({"bootstrap.servers": bootstrap})
+    answered(lambda: client.list_topics(timeout=10).controller_id >= 0, "a broker names the controller")
+    return client
 
 
 def answered(ask, what):
