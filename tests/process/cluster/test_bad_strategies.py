@@ -1,6 +1,5 @@
 """Goal: a strategy that fails in any way moves nothing, harms no host and is named; a shard that has moved
-rests. Method: three real hosts with the default times of plans and rests, and a strategy that does what a
-file says."""
+rests. Method: three real hosts with the default cooldown, and a strategy that does what a file says."""
 
 import re
 import unittest
@@ -26,7 +25,8 @@ class BadStrategies(ManagedCase):
     def setUpClass(cls):
         types = {f"types.{name}": {"durability": "state", "shards": 6} for name in ("account", "register")}
         types["types.account"]["durability"] = "events"
-        cls.start_cluster({"modules": modules("durable", "misbehaving"), **types}, 12)
+        # A slow machine needs more than the default timeout to fault in the pages of the memory limit.
+        cls.start_cluster({"modules": modules("durable", "misbehaving"), **types}, 12, plan_timeout="10s")
 
     def reset(self):
         """Shards rest, so they do not become even again."""
