@@ -161,7 +161,7 @@ shoal_kafka_test(entity_ids_more TIMEOUT 900 COMMAND test_entity_ids.py MoreIds)
 set_property(TEST kafka.entity_ids kafka.entity_ids_more PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_TRIPS_MODULES=$<TARGET_FILE_DIR:trips_fixed>
              SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
-shoal_kafka_test(letter_commands GATE TIMEOUT 600 COMMAND test_letter_commands.py Commands NothingIsForgotten)
+shoal_kafka_test(letter_commands TIMEOUT 600 COMMAND test_letter_commands.py Commands NothingIsForgotten)
 shoal_kafka_test(letter_faults TIMEOUT 900 COMMAND test_letter_commands.py Faults)
 set_property(TEST kafka.letter_commands kafka.letter_faults PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ENTRIES_MODULE=$<TARGET_FILE:entries>)
@@ -233,7 +233,7 @@ set_property(TEST kafka.large_join PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ORDERS_MODULE=$<TARGET_FILE:orders>)
 shoal_kafka_test(leader_change TIMEOUT 900)
 shoal_kafka_test(moving_year TIMEOUT 900)
-shoal_kafka_test(pacing GATE TIMEOUT 600)
+shoal_kafka_test(pacing TIMEOUT 600)
 shoal_kafka_test(new GATE TIMEOUT 600 COMMAND test_new.py Sampling)
 shoal_kafka_test(new_json TIMEOUT 1800 COMMAND test_new.py Json)
 shoal_kafka_test(new_registry TIMEOUT 1800 COMMAND test_new.py Registry)

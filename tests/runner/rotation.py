@@ -1,11 +1,11 @@
-"""Chooses the tests with the label `full` that the gate runs: an eighth, and those with changed scripts."""
+"""Chooses the tests with the label `full` that the gate runs: one part, and those with changed scripts."""
 
 import os
 import subprocess
 
 import selection
 
-PARTS = 8
+PARTS = 16
 
 
 def git(root, *arguments):

@@ -70,18 +70,18 @@ class Runner(unittest.TestCase):
         self.run_tests(0, "--gate")
         self.assertEqual(["asan unit", "release sim"], self.built())
 
-    def test_the_gate_runs_an_eighth_of_the_full_tests_and_prints_a_command_that_repeats_it(self):
-        for number in range(16):
-            self.add(f"slow{number:x}", "kafka;full")
+    def test_the_gate_runs_a_part_of_the_full_tests_and_prints_a_command_that_repeats_it(self):
+        for number in range(32):
+            self.add(f"slow{number:02}", "kafka;full")
         self.add("sim", "sim")
         commit = commit_all(self.root)
         lines = self.run_tests(0, "--gate")
-        index = int(commit, 16) % 8
-        eighth = [f"release slow{index:x}", f"release slow{15 - index:x}"]
-        self.assertEqual(["release sim", *eighth], self.built())
-        self.assertIn(f"part {index + 1} of 8 of the label full, for commit {commit[:12]}", lines[0])
+        index = int(commit, 16) % 16
+        part = [f"release slow{index:02}", f"release slow{31 - index}"]
+        self.assertEqual(["release sim", *part], self.built())
+        self.assertIn(f"part {index + 1} of 16 of the label full, for commit {commit[:12]}", lines[0])
         repeat = shlex.split(lines[2].partition("./dev test")[2])
-        self.assertEqual(eighth, self.run_tests(0, *repeat, "--list"))
+        self.assertEqual(part, self.run_tests(0, *repeat, "--list"))
 
     def test_only_the_gate_replays_the_corpora_and_fails_if_they_do_not_compile(self):
         self.add("unit", "unit", tree="dev")
@@ -222,11 +222,11 @@ class Rotation(unittest.TestCase):
     def test_an_archive_gets_the_first_part_even_within_a_repository(self):
         root = shutil.copytree(self.origin, self.origin / "archive", ignore=shutil.ignore_patterns(".git"))
         self.assertEqual(["none"], self.changed(root))
-        self.assertIn("part 1 of 8 of the label full, because Git", rotation.choose(root, [])[1])
+        self.assertIn("part 1 of 16 of the label full, because Git", rotation.choose(root, [])[1])
 
-    def test_eight_hashes_cover_the_label_full_in_even_parts(self):
+    def test_sixteen_hashes_cover_the_label_full_in_even_parts(self):
         full = [test for test in selection.tests_of(pathlib.Path(SAMPLE).parent) if "full" in test.labels]
-        parts = [rotation.part(full, rotation.part_of("c0ffee" * 6 + "123" + digit)) for digit in "01234567"]
+        parts = [rotation.part(full, rotation.part_of(f"{'c0ffee' * 6}123{last:x}")) for last in range(16)]
         self.assertCountEqual(full, [test for part in parts for test in part])
         brokers = [sum(test.needs_broker for test in part) for part in parts]
         self.assertGreater(min(brokers), 0)

@@ -26,6 +26,7 @@ foreach(subject strategies bad_strategies least_load reopens replicas processes)
 SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_mine>;SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>;\
 SHOAL_LEAST_LOAD_MODULE=$<TARGET_FILE:least-load>")
 endforeach()
+shoal_full_tier(process_strategies)
 
 add_test(NAME process_shared_journal
          COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shared_journal.py)

@@ -37,5 +37,5 @@ shoal_test(sim_event_time LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            ONCE event_time/time_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes)
 if(NOT SHOAL_SANITIZER)
-  shoal_full_tier(sim_event_time.event_time/time_planted_bugs)
+  shoal_full_tier(sim_lanes.lane_planted_bugs sim_event_time.event_time/time_planted_bugs)
 endif()
