@@ -66,7 +66,7 @@ std::string missing_way_back(const Arrival& arrival, const Arrival::Type& type, 
                              const StoredValue& former) {
   std::string_view remedy;
   if (former.current().number == read.current().number) {
-    const TypeShapes returning{type.shapes.type, {former}, type.shapes.is_python, true};
+    const TypeShapes returning{type.shapes.type, {former}, type.shapes.is_python};
     if (type.durability == config::Durability::none || is_converted(arrival, type, former) ||
         !misreading(former, type.shapes, Reader::unknown).empty() ||
         misreading(read.written(), returning, Reader::returning).empty())
@@ -74,11 +74,10 @@ std::string missing_way_back(const Arrival& arrival, const Arrival::Type& type, 
     remedy = "add a version with migrate and revert";
   } else {
     const StoredValue::Version* back = read.find(former.current().number);
-    const bool knows_versions = !former.current().codec.empty();
     if (read.role != StoredValue::Role::rows || former.current().number > read.current().number ||
-        (knows_versions && back != nullptr && back->is_written))
+        (back != nullptr && back->is_written))
       return "";
-    remedy = knows_versions ? "add revert" : "first deploy that release, rebuilt with this SDK";
+    remedy = "add revert";
   }
   return fmt::format(
       "would store {} so that the former release cannot read them, in a rolling update or after "

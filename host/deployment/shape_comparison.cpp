@@ -55,7 +55,7 @@ std::string changed_meaning(const Shape& stored, const Shape& read) {
   if (stored.unit && read.unit && stored.unit != read.unit) return "has another unit";
   for (const Shape::Member& member : stored.members) {
     const Shape::Member* same = member_named(read, member.name);
-    // The SDK 0.2.0 repeats the enumerators of an `enum class : bool`.
+    // A stored catalog may repeat the enumerators of an `enum class : bool`. The first one counts.
     if (same != nullptr && same->number != member_named(stored, member.name)->number)
       return fmt::format("has another number for '{}'", member.name);
   }
@@ -200,7 +200,7 @@ class ShapeComparison {
 
 // C++ need not declare its reminders. A type that cannot save its state is another kind of loss.
 std::string absence(const StoredValue& stored, const TypeShapes& reader, Reader history) {
-  if (stored.role == Role::event && (reader.has_all_values || reader.is_python)) {
+  if (stored.role == Role::event) {
     return fmt::format(
         "lacks the event '{}', which its log may hold: declare the event, or hot-load the file", stored.name);
   }
@@ -232,9 +232,6 @@ std::string misreading_of(const StoredValue& stored, const StoredValue& read, co
     return "its key has another type: keep this collection, declare another one with a new name, and move "
            "the rows to it in the handlers";
   }
-  const std::uint32_t newest = stored.current().number;
-  if (stored.role == Role::rows && newest > 1 && !reader.has_all_values)
-    return fmt::format("they have version {}, which its SDK cannot read: rebuild the module", newest);
   for (const StoredValue::Version& written : stored.versions) {
     const StoredValue::Version* same = read.find(written.number);
     if (same == nullptr) continue;
@@ -246,9 +243,9 @@ std::string misreading_of(const StoredValue& stored, const StoredValue& read, co
     return comparison.of_values(written.shape, same->shape, stored.role == Role::state ? "state" : "value",
                                 is_tolerant ? tolerated : not_tolerated);
   }
-  if (newest < read.current().number) {
-    return reader.has_all_values ? comparison.needs_version(fmt::format("they have version {}", newest)) : "";
-  }
+  const std::uint32_t newest = stored.current().number;
+  if (newest < read.current().number)
+    return comparison.needs_version(fmt::format("they have version {}", newest));
   return fmt::format("a later release has stored version {0}: run a release that reads version {0}{1}",
                      newest,
                      stored.role == Role::state ? ", and replace it with `shoal apply` while it runs" : "");

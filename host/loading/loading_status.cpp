@@ -67,6 +67,12 @@ void LoadingStatus::add_issues(Published& published, Clock::time_point now) {
                                newest.cluster_version, keeper.build().release, keeper.build().version_max),
          .command = fmt::format("shoal cluster raise-version {} --dry-run", keeper.build().version_max)});
   }
+  if (!outdated_modules_.empty()) {
+    published.warnings.push_back({.code = "upgrade_unfinished",
+                                  .message = "the next release will refuse modules that this host runs",
+                                  .cause = outdated_modules_,
+                                  .next_step = "rebuild them once all hosts run this release"});
+  }
   const std::string waits_for = parts_.controller.waits_for();
   if (!parts_.controller.is_running())
     published.issues.add(Severity::starting, {.code = "application_pending", .cause = waits_for});
@@ -90,6 +96,7 @@ void LoadingStatus::publish(Clock::time_point now) {
     restart_cause_ = why_restart({replaced_, parts_.registry.mapped(),
                                   parts_.types.opens_types() ? parts_.thread->overtaken_count() : 0,
                                   are_thread_keys_scarce(), memory_limit_bytes_});
+    outdated_modules_ = modules::outdated_modules(parts_.registry.list());
   }
   Published published;
   add_issues(published, now);

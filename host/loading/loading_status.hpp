@@ -73,6 +73,7 @@ class LoadingStatus {
   const std::uint64_t memory_limit_bytes_ = memory_limit(parts_.config.get()->node);
   modules::Footprint replaced_;
   std::string restart_cause_;  // see why_restart
+  std::string outdated_modules_;
   Clock::time_point census_due_;
   mutable std::mutex mutex_;  // guards the members below
   Published published_;

@@ -19,7 +19,7 @@ struct DeclaredSinks {
   SHOAL_FIELDS(DeclaredSinks, sinks)
 };
 
-// The document is optional, and that of an older SDK has no sinks.
+// The document is optional, and so is its member `sinks`.
 DeclaredSinks declared_sinks(const modules::Generation& generation) {
   try {
     return shoal::decode<DeclaredSinks>(shoal::json, generation.schemas());

@@ -78,7 +78,7 @@ Result<Begun> ModuleRuntime::begin(const std::string& module, const Source& sour
     // A library that gets no key may abort, or use another library's.
     if (has_reserve && are_thread_keys_scarce())
       return error(ErrorCode::failed, "few keys for thread-specific data are left");
-    if (trial && tried != file.sha256) SHOAL_TRYV(options_.files->run_trial(*trial, file));
+    if (trial && tried != file.sha256) SHOAL_TRYV(as_load_result(options_.files->run_trial(*trial, file)));
     return options_.registry->begin_beside(file, source.of_module, *source.config);
   };
   Result<Begun> attempt = begin_fresh();

@@ -211,6 +211,12 @@ Result<TriedModule> try_module(const Trial& trial) {
       std::move(output));
 }
 
+Result<void> as_load_result(const Result<TriedModule>& tried) {
+  if (tried) return success();
+  const Error& why = tried.error();
+  return error(why.code == ErrorCode::refused ? ErrorCode::failed : why.code, why.message);
+}
+
 // A limit of 1 byte, unlike 0, also suppresses dumps that are piped to a handler program.
 void suppress_core_dumps() {
   rlimit core{};

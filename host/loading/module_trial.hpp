@@ -53,6 +53,9 @@ struct TriedModule {
 // this program calls `try_module_if_asked`.
 Result<TriedModule> try_module(const Trial& trial);
 
+// Turns `refused` into `failed`, because a load that is refused means that the module's types do not fit.
+Result<void> as_load_result(const Result<TriedModule>& tried);
+
 // The following two functions are for a child process, in which a crash is an expected result.
 // `load_in_child` initializes the module with the result of `trial_settings`, and never unloads it. Before
 // that, it initializes and ends `earlier_generations` of the same file.

@@ -123,13 +123,13 @@ void ShapeGuard::judge(Admission& admission) {
       conclude);
 }
 
-// This covers a rollback, a type that has become durable, and a raise of the cluster version.
+// This covers a rollback, and a type that has become durable.
 void ShapeGuard::note_destination(const std::string& module) {
   const std::optional<deployment::File> file = deployment_of(module).destination();
   const auto* loaded = file ? options_.runtime->find(*file) : nullptr;
   if (loaded == nullptr) return;
   const auto config = options_.config->get();
-  const Note note{loaded->generation->number(), config->revision, cluster::active_version()};
+  const Note note{loaded->generation->number(), config->revision};
   if (std::exchange(notes_[module], note) == note) return;
   const bool is_judged = has_been_judged(*file, *loaded->generation);
   const Arrival arrival =
@@ -164,10 +164,6 @@ void ShapeGuard::update(Edit edit, Read done) {
     save(catalog);
     done(std::move(catalog));
   };
-  if (cluster::active_version() < application::shapes_version) {
-    setback_.clear();
-    return use_copy();
-  }
   // [the store's thread]
   auto rewrite = [edit = std::move(edit), seed = copy()](const std::string& stored) {
     Result<ShapeCatalog> catalog = stored.empty() ? seed : ShapeCatalog::decode(stored);

@@ -1,7 +1,8 @@
 #pragma once
 // ShapeGuard judges each generation against the journal's ShapeCatalog before the generation runs, and keeps
-// that catalog up to date. It saves a copy in the data directory, which stands in before cluster version 3,
-// and if the journal has lost its catalog. No function blocks on the journal. [control]
+// that catalog up to date. It saves a copy in the data directory, which stands in if the journal's catalog is
+// damaged, and seeds a journal that has none, such as one of an older cluster version. No function blocks on
+// the journal. [control]
 
 #include <cstdint>
 #include <functional>
@@ -67,7 +68,6 @@ class ShapeGuard {
 
     modules::GenerationNumber generation{};
     std::uint64_t revision = 0;
-    cluster::Version version = 0;
   };
 
   deployment::Deployment deployment_of(const std::string& module) const;

@@ -54,8 +54,7 @@ class Behaviour {
   // may be null. Requires: the message can supply the others.
   shoal_status examine(std::uint32_t index, shoal_bytes body, std::int64_t* time_ms, const shoal_writer* id,
                        const shoal_writer* error, shoal_decoded* decoded) const {
-    if (table_.size > offsetof(shoal_entity_type, examine) && table_.examine != nullptr)
-      return table_.examine(state_, index, body, time_ms, id, error, decoded);
+    if (table_.examine != nullptr) return table_.examine(state_, index, body, time_ms, id, error, decoded);
     return time_ms == nullptr ? table_.entity_id(state_, index, body, id, error)
                               : table_.event_time(state_, index, body, time_ms, id, error);
   }

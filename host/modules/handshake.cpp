@@ -33,7 +33,7 @@ std::optional<std::string_view> bounded_string(const char* text, std::size_t byt
 }
 
 // The stride of a table is the size that its first element declares. It must be large enough for the fields
-// of the first release, and keep them aligned.
+// of the oldest accepted ABI revision, and keep them aligned.
 bool is_stride(std::uint32_t stride, std::size_t known_size) {
   constexpr std::uint32_t stride_max = 65'536;
   return stride >= known_size && stride <= stride_max && stride % 8 == 0;
@@ -199,7 +199,7 @@ Result<void> check_module(const shoal_module* module) {
   if (module->magic != SHOAL_MODULE_MAGIC) {
     return bad_table("wrong magic number: it exports " SHOAL_MODULE_ENTRY_NAME " but is not a Shoal module");
   }
-  if (module->abi == 0 || module->abi > SHOAL_ABI) {
+  if (module->abi > SHOAL_ABI) {
     return bad_table(
         fmt::format("built for ABI revision {}, this host has revision {}: rebuild the module with this "
                     "host's SDK, or upgrade Shoal on all hosts",
@@ -220,11 +220,22 @@ Result<void> check_module(const shoal_module* module) {
   if (!bounded_string(module->built_with, built_with_bytes_max)) {
     return bad_table("its built_with is missing or longer than 256 bytes");
   }
+  if (module->abi < abi_revision_min) {
+    return bad_table(
+        fmt::format("module {} was built for ABI revision {}, but this host needs revision {} or later: {}",
+                    *id, module->abi, abi_revision_min, rebuild_advice(module->built_with)));
+  }
   if (module->init == nullptr || module->quiesce == nullptr || module->deinit == nullptr ||
       module->get_factory == nullptr) {
     return bad_table("its module table lacks one of the functions init, quiesce, deinit, get_factory");
   }
   return success();
+}
+
+// "Python" is the `built_with` of sdk/python/native/stub.cpp.
+std::string_view rebuild_advice(std::string_view built_with) {
+  if (built_with == "Python") return "run `shoal pack` again with this release, and then `shoal apply`";
+  return "rebuild it with this release's SDK, and then run `shoal apply`";
 }
 
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory) {
@@ -241,7 +252,7 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   Numbered numbered;
   for (std::uint32_t index = 0; index < factory->type_count; ++index) {
     const shoal_entity_type* type = table_element(factory->types, index);
-    if (type->size != factory->types->size || !is_stride(type->size, offsetof(shoal_entity_type, examine))) {
+    if (type->size != factory->types->size || !is_stride(type->size, sizeof(shoal_entity_type))) {
       return bad_table(fmt::format(
           "entity type {}: its size field is wrong: rebuild the module with this host's SDK", index));
     }

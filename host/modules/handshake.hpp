@@ -17,6 +17,8 @@
 
 namespace shoal::modules {
 
+// The ABI revision of the previous release. A rolling upgrade needs a binary that both releases load.
+inline constexpr std::uint32_t abi_revision_min = 3;
 inline constexpr std::uint32_t entity_types_max = 256;
 inline constexpr std::uint32_t module_strategies_max = 16;
 inline constexpr std::uint32_t module_formats_max = 16;
@@ -24,8 +26,12 @@ inline constexpr std::uint32_t messages_max = 4'096;
 inline constexpr std::uint64_t slot_bytes_max = 1'048'576;
 inline constexpr std::uint64_t slot_alignment_max = 4'096;
 
-// Checks the magic number and the ABI version first, and reads the rest only if both match this host.
+// Checks the magic number and the ABI revision first, and reads the rest only if this host knows both. The
+// error for a revision below `abi_revision_min` names the module, and says how to rebuild it.
 Result<void> check_module(const shoal_module* module);
+
+// Says how to bring a module to this host's ABI revision, as an imperative. `built_with` is the module's.
+std::string_view rebuild_advice(std::string_view built_with);
 
 // Returns a factory's entity types in table order. The pointers are valid as long as the module is loaded.
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory);

@@ -7,6 +7,7 @@
 #include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/modules/handshake.hpp"
 #include "host/modules/thread_exits.hpp"
 #include "shoal/abi/allocation.h"
 #include "shoal/event_number.hpp"
@@ -38,6 +39,16 @@ std::vector<std::string> type_names_of(const Types& types) {
 }
 
 }  // namespace
+
+std::string outdated_modules(const std::vector<ModuleInfo>& modules) {
+  std::string text;
+  for (const ModuleInfo& module : modules) {
+    if (module.abi >= SHOAL_ABI) continue;
+    text += fmt::format("{}module {} {} was built for ABI revision {}: {}", text.empty() ? "" : "; ",
+                        module.id, module.version, module.abi, rebuild_advice(module.built_with));
+  }
+  return text;
+}
 
 Registry::Registry(Options options) : options_(std::move(options)) {}
 

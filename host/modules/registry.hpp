@@ -41,6 +41,10 @@ struct ModuleInfo {
   bool is_isolated = false;  // it is a bundle that shares no library
 };
 
+// Names each module that the next release will refuse because its ABI revision is below this host's, with
+// the remedy. The text is empty if there is none.
+std::string outdated_modules(const std::vector<ModuleInfo>& modules);
+
 // What the loads of one module have left in the process.
 struct MappedModule {
   std::uint64_t generations = 0;

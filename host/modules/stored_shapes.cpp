@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "shoal/base/numbers.hpp"
 #include "shoal/json.hpp"
 
 namespace shoal::modules {
@@ -48,18 +47,6 @@ bool have_valid_indexes(const std::vector<Shape>& shapes) {
   });
 }
 
-// The SDK 0.2.0 has no `values`, and names a state's version in its kind.
-std::vector<StoredShapes::Value> implied_values(const std::vector<StoredShapes::Collection>& collections) {
-  std::vector<StoredShapes::Value> values;
-  for (const StoredShapes::Collection& one : collections) {
-    const auto version = parse_number<std::uint32_t>(one.kind.substr(one.kind.rfind(' ') + 1));
-    values.push_back(one.name.empty()
-                         ? StoredShapes::Value{one.type, "state", "", version.value_or(1), "", one.value}
-                         : StoredShapes::Value{one.type, "rows", one.name, 1, "", one.value});
-  }
-  return values;
-}
-
 }  // namespace
 
 const StoredValue::Version* StoredValue::find(std::uint32_t number) const {
@@ -96,13 +83,13 @@ const StoredShapes::Collection* StoredShapes::find(std::string_view type, std::s
 
 TypeShapes StoredShapes::of(std::string_view type) const {
   std::map<std::pair<StoredValue::Role, std::string>, StoredValue> by_name;
-  for (const Value& one : values ? *values : implied_values(collections)) {
+  for (const Value& one : values) {
     const auto* role = std::ranges::find(role_names, one.role);
     if (one.type != type || role == role_names.end()) continue;
     by_name[{static_cast<StoredValue::Role>(role - role_names.begin()), one.name}].versions.push_back(
         {one.version, one.codec, one.value, one.writes});
   }
-  TypeShapes found{std::string(type), {}, language == "python", values.has_value()};
+  TypeShapes found{std::string(type), {}, language == "python"};
   for (auto& [name, value] : by_name) {
     std::tie(value.role, value.name) = name;
     if (const Collection* rows = value.role == StoredValue::Role::rows ? find(type, value.name) : nullptr) {
@@ -125,7 +112,7 @@ std::optional<StoredShapes> read_stored_shapes(std::string_view document) {
       return is_valid(collection.value) && std::ranges::all_of(collection.key, is_valid);
     };
     if (std::ranges::all_of(all.collections, is_valid_collection) && have_valid_indexes(all.shapes) &&
-        (!all.values || std::ranges::all_of(*all.values, is_valid, &StoredShapes::Value::value)))
+        std::ranges::all_of(all.values, is_valid, &StoredShapes::Value::value))
       return all;
     return std::nullopt;
   } catch (const DecodeError&) {

@@ -40,7 +40,7 @@ struct StoredValue {
   enum class Role : std::uint8_t { state, rows, event, reminder };
   struct Version {
     std::uint32_t number = 1;
-    std::string codec;  // empty for a module of the SDK 0.2.0, which declares only its current versions
+    std::string codec;  // may be empty in a stored catalog, and then matches any codec
     std::uint32_t shape = 0;
     bool is_written = true;
     bool operator==(const Version&) const = default;
@@ -73,7 +73,6 @@ struct TypeShapes {
   std::string type;
   std::vector<StoredValue> values;
   bool is_python = false;
-  bool has_all_values = false;  // false for a module of the SDK 0.2.0, which lists only states and rows
   bool operator==(const TypeShapes&) const = default;
 };
 
@@ -103,7 +102,7 @@ struct StoredShapes {
   TypeShapes of(std::string_view type) const;
 
   std::vector<Collection> collections;
-  std::optional<std::vector<Value>> values;
+  std::vector<Value> values;
   std::optional<std::string> language;
   std::vector<Shape> shapes;
   SHOAL_FIELDS(StoredShapes, collections, values, language, shapes)

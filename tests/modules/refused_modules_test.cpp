@@ -123,6 +123,11 @@ TEST_F(RefusedModules, NewerAbi) {
       names(test_module("newer_abi"), "built for ABI revision 99, this host has revision 3: rebuild"));
 }
 
+TEST_F(RefusedModules, OlderAbi) {
+  EXPECT_THAT(refusal(test_module("older_abi")),
+              names(test_module("older_abi"), "module good was built for ABI revision 2"));
+}
+
 TEST_F(RefusedModules, ShortTable) {
   EXPECT_THAT(refusal(test_module("short_table")),
               names(test_module("short_table"), "module table has 16 bytes"));

@@ -1,11 +1,9 @@
 """Goal: a module's hooks run, its metrics are exported, and any library survives a release, if necessary by a
 rolling restart. Method: variants of one scripted module in real hosts."""
 
-import io
 import os
 import pathlib
 import shutil
-import tarfile
 import unittest
 
 from scripted_case import DURABLE, SOURCE, ScriptedCase, bundle, make_host
@@ -51,17 +49,6 @@ if hasattr(sys, "registered"):
     raise ValueError("duplicate name")
 sys.registered = NUMBER = {0}
 """
-
-
-def as_packed_by_0_2(path):
-    with tarfile.open(path) as archive:
-        entries = [(entry, archive.extractfile(entry).read()) for entry in archive]
-    with tarfile.open(path, "w", format=tarfile.GNU_FORMAT) as archive:
-        for entry, data in entries:
-            data = data.replace(b',"is_strict":true', b"")
-            entry.size = len(data)
-            archive.addfile(entry, io.BytesIO(data))
-    return path
 
 
 class LifeCycle(ScriptedCase):
@@ -145,13 +132,6 @@ class LifeCycle(ScriptedCase):
         (site / "installed.py").write_text(SOURCE + REGISTRY.format(22))
         self.host.start_ready()
         self.assertEqual([22, 7], self.value("NUMBER, self.count"))
-
-    def test_a_bundle_of_the_former_release_may_change_a_class(self):
-        self.start(as_packed_by_0_2(bundle()))
-        self.value("self.notes = ('a',)\n")
-        self.host.says("`$.notes` has the class tuple", "once the module is packed again")
-        self.start(bundle())
-        self.assertIn("has the class tuple", self.failure("self.notes = ('b',)\n"))
 
 
 if __name__ == "__main__":

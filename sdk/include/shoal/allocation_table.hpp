@@ -49,10 +49,7 @@ class Allocation {
     std::string_view name() const { return detail::to_view(abi_->name); }
     std::uint32_t lanes() const { return abi_->lanes; }
     // The member's `node.zone`, or empty if it has none.
-    std::string_view zone() const {
-      return abi_->size < offsetof(shoal_member, zone) + sizeof(shoal_bytes) ? ""
-                                                                             : detail::to_view(abi_->zone);
-    }
+    std::string_view zone() const { return detail::to_view(abi_->zone); }
     std::vector<std::string_view> roles() const {
       std::vector<std::string_view> roles;
       for (std::uint32_t i = 0; i < abi_->role_count; ++i) roles.push_back(detail::to_view(abi_->roles[i]));

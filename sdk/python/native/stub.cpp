@@ -1,6 +1,5 @@
 // The `module.so` of every Python bundle. It opens the host's libpython and bridge, and delegates to the
-// bridge. Bundles outlive the release that packed them, so the three variables and the symbol must not
-// change.
+// bridge. A bundle also loads in the next release, so the three variables and the symbol must not change.
 
 #include <dlfcn.h>
 

@@ -1,8 +1,6 @@
 """The ABI's statuses, and the exceptions that stand for them."""
 
 import enum
-from collections.abc import Callable
-from typing import ClassVar
 
 import msgspec
 
@@ -41,12 +39,8 @@ class DecodeError(ValueError):
 class Unfaithful(msgspec.ValidationError):
     """A part of a value would change. `path` leads to that part."""
 
-    # A host replaces this. It decides whether the calling module may go on nevertheless.
-    is_tolerated: ClassVar[Callable[["Unfaithful"], bool]] = staticmethod(lambda _: False)
-
-    def __init__(self, problem: str, *, loses_data: bool = False) -> None:
+    def __init__(self, problem: str) -> None:
         super().__init__(problem)
-        self.loses_data = loses_data
         self.path = ""
 
     def __str__(self) -> str:

@@ -22,7 +22,7 @@ import msgspec
 from . import _bridge, _debugging, _metrics, _round_trip, _schemas, _types
 from ._context import Context
 from ._entity_type import EntityType, decode_settings, entity_types
-from ._errors import DecodeError, Retry, Status, Unfaithful
+from ._errors import DecodeError, Retry, Status
 from ._hooks import add_hook, take_hooks
 from ._importer import Importer, calling_importer, importer_of
 from ._manifest import Manifest
@@ -65,14 +65,12 @@ class Generation:
             self.manifest = msgspec.json.decode(file.read(), type=Manifest)
         self.timeout_ms = decode_settings(config, ModuleSettings, "the module's config").turn_timeout_ms()
         self.importer = Importer(
-            f"{directory}/app/",
-            self.manifest.modules + self.manifest.vendored,
-            self.manifest.id or self.manifest.main,
+            f"{directory}/app/", self.manifest.modules + self.manifest.vendored, self.manifest.id
         )
         self.importer.locate, self.importer.adapt = _debugging.source_of, _adapt
         self.capsule = capsule  # identifies the generation to the bridge
         self.types: list[EntityType] = []
-        self._warnings: set[str] = set()
+        self._has_warned_of_metrics = False
         _generations.insert(0, self)
 
     def load(self, types_max: int) -> list[object]:
@@ -104,10 +102,6 @@ class Generation:
     def configure(self, index: int, config: bytes) -> tuple[object, ...]:
         one, enter = self.types[index], self.importer.entered()
         turns = tuple(map(_debugging.traced, one.turns))
-        if not self.manifest.is_strict:
-            # `_is_tolerated` runs when none of the module's code is on the stack.
-            turns = tuple(map(enter, turns))
-            vars(one).update(load=enter(one.load), save_as=enter(one.save_as))
         return one, turns, enter(one.context_class)(HostContext, config), self.timeout_ms
 
     def schemas(self) -> bytes:
@@ -120,18 +114,15 @@ class Generation:
     def log(self, level: int, text: str) -> None:
         _bridge.log(self.capsule, level, text.encode(errors="backslashreplace"))
 
-    def warn_once(self, kind: str, text: str) -> None:
-        if kind not in self._warnings and len(self._warnings) < 100:
-            self._warnings.add(kind)
-            self.log(WARNING, text)
-
     def publish_metrics(self) -> None:
         try:
             registry = _metrics.registries.get(vars(self).get("importer"))  # it may have been closed
             if registry and not _bridge.publish_metrics(self.capsule, _metrics.document(registry)):
                 raise ValueError("they exceed 4 MiB: use fewer label values")
         except Exception as error:
-            self.warn_once("metrics", f"its metrics are not updated: {describe_failure(error)[1].decode()}")
+            if not self._has_warned_of_metrics:
+                self._has_warned_of_metrics = True
+                self.log(WARNING, f"its metrics are not updated: {describe_failure(error)[1].decode()}")
 
     def close(self) -> None:
         self._run_unload_hooks()
@@ -180,17 +171,6 @@ class Generation:
 def _calling_generation() -> Generation | None:
     importer = calling_importer()
     return next((one for one in _generations[:] if getattr(one, "importer", 0) is importer), None)
-
-
-def _is_tolerated(change: Unfaithful) -> bool:
-    generation = _calling_generation()
-    if generation is None or generation.manifest.is_strict or change.loses_data:
-        return False
-    generation.warn_once(
-        re.sub(r"\d+", "", change.path),
-        f"{change}; this is an error once the module is packed again",
-    )
-    return True
 
 
 def _register_at_exit(function: Any, /, *arguments: object, **keywords: object) -> Any:
@@ -263,7 +243,6 @@ def _run_watchdog() -> None:
             _bridge.interrupt_overdue(TurnTimeout, clock_ms)
 
 
-Unfaithful.is_tolerated = _is_tolerated
 # A lane releases the GIL after each turn. With the default of 5 ms, any busy thread would starve it.
 sys.setswitchinterval(50e-6)
 # The interpreter is never finalized, so nothing else would flush `print`. Whole lines are written even with

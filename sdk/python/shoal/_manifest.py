@@ -1,4 +1,4 @@
-"""The file `data/python.json` of a bundle. Later releases must be able to read it."""
+"""The file `data/python.json` of a bundle. The next release must be able to read it."""
 
 import msgspec
 
@@ -10,9 +10,7 @@ class Manifest(msgspec.Struct):
     vendored: list[str]
     # The distributions that a host must have, with their version specifiers (PEP 440).
     requires: dict[str, str]
-    # False for a bundle of 0.2.0, which may store values that come back with another class.
-    is_strict: bool = False
-    id: str = ""  # the module's; 0.2.0 did not write it
+    id: str  # the module's
 
     def check_environment(self) -> None:
         for name, wanted in self.requires.items():

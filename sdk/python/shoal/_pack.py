@@ -156,12 +156,7 @@ def top_level_modules(files: dict[str, bytes]) -> list[str]:
 def make_bundle(project: Project) -> bytes:
     requires, vendored = project.dependencies()
     manifest = Manifest(
-        project.main,
-        top_level_modules(project.files),
-        top_level_modules(vendored),
-        requires,
-        is_strict=True,
-        id=project.id,
+        project.main, top_level_modules(project.files), top_level_modules(vendored), requires, project.id
     )
     entries = {f"data/app/{name}": data for name, data in sorted((vendored | project.files).items())}
     entries["data/python.json"] = msgspec.json.encode(manifest)

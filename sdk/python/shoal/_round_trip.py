@@ -32,14 +32,6 @@ ADVICE = {
 
 def check_round_trip(before: Any, after: Any) -> None:
     """Raise Unfaithful unless `after`, which was decoded from `before`, can take its place."""
-    try:
-        _compare(before, after)
-    except Unfaithful as error:
-        if not Unfaithful.is_tolerated(error):
-            raise
-
-
-def _compare(before: Any, after: Any) -> None:
     cls: Any = type(before)
     if cls is not type(after):
         _compare_converted(before, after)
@@ -70,17 +62,14 @@ def _compare_converted(before: Any, after: Any) -> None:
         if plain != after:
             raise _changed(before, after)
     elif type(plain) is type(after) and (plain is None or plain != plain or type(before)(plain) == before):
-        _compare(plain, after)
+        check_round_trip(plain, after)
     else:
         name, other = type(before).__name__, type(after).__name__
         advice = ADVICE.get(
             name if name != "float" or other == "str" else "",
             f"annotate it with its class, or convert it to {other}",
         )
-        loses_data = isinstance(before, str) != isinstance(after, str)
-        raise Unfaithful(
-            f"has the class {name}, but would come back as {other}: {advice}", loses_data=loses_data
-        )
+        raise Unfaithful(f"has the class {name}, but would come back as {other}: {advice}")
 
 
 def _are_identical(before: Any, after: Any) -> bool:
@@ -98,7 +87,7 @@ def _compare_elements(before: Any, after: Any) -> None:
         if type(made[0]) is not type(made[1]) or made[0] != made[1]:
             raise Unfaithful(f"would lose its default_factory: {TEMPLATE_ADVICE}")
     if len(before) != len(after):
-        raise Unfaithful("would lose elements: annotate their type, and that of any keys", loses_data=True)
+        raise Unfaithful("would lose elements: annotate their type, and that of any keys")
     if isinstance(before, set | frozenset):
         equals = {one: one for one in after}
         after = [equals.get(one, equals.get(to_plain(one))) for one in before]
@@ -107,11 +96,11 @@ def _compare_elements(before: Any, after: Any) -> None:
         for index, (one, other) in enumerate(zip(before, after, strict=True)):
             if isinstance(before, dict):
                 place = ".keys()"
-                _compare(one, other)
+                check_round_trip(one, other)
                 place, one, other = "[...]", before[one], after[other]
             elif type(one) is not type(other) or type(one) not in SCALARS or one != other:
                 place = f"[{index}]"
-            _compare(one, other)
+            check_round_trip(one, other)
     except Unfaithful as error:
         error.path = place + error.path
         raise
@@ -129,13 +118,11 @@ def _compare_fields(before: Any, after: Any, names: frozenset[str]) -> None:
     if attributes is not None and not names.issuperset(attributes):
         for name in attributes.keys() - names:
             if name[0] != "_" and not isinstance(getattr(type(before), name, 0), functools.cached_property):
-                raise Unfaithful(
-                    f"is a {type(before).__name__}, which has no field '{name}'", loses_data=True
-                )
+                raise Unfaithful(f"is a {type(before).__name__}, which has no field '{name}'")
     more = ("model_extra", "__pydantic_private__") if hasattr(before, "model_dump") else ()
     for name in (*names, *more):
         try:
-            _compare(getattr(before, name), getattr(after, name))
+            check_round_trip(getattr(before, name), getattr(after, name))
         except Unfaithful as error:
             error.path = f".{name}{error.path}"
             raise

@@ -221,8 +221,7 @@ def _check_constraints(cls: type, name: str) -> None:
             "put the field into a pydantic model, or use msgspec.Meta"
         )
         problem.path = f".{name}"
-        if not Unfaithful.is_tolerated(problem):
-            raise TypeError(str(problem))
+        raise TypeError(str(problem))
 
 
 class Converter:

@@ -48,7 +48,6 @@ def test_dependencies_are_pinned_unless_they_have_a_range_or_are_vendored(tmp_pa
         "modules": ["app"],
         "vendored": ["iniconfig"],
         "requires": {"pluggy": ">=1", "pytest": f"=={pytest.__version__}"},
-        "is_strict": True,
         "id": "my-app",
     }
 

@@ -1,4 +1,4 @@
-// A module that uses rows without linking shoal::msgpack, as 0.1.0 allowed.
+// A module that uses rows without linking shoal::msgpack.
 #include "shoal/json.hpp"
 #include "shoal/rows.hpp"
 #include "shoal/shoal.hpp"

@@ -32,7 +32,7 @@ typedef struct shoal_member {
   uint64_t other_work_us;
   uint64_t other_memory_bytes;
   uint64_t memory_bytes_max; /* the memory limit, or 0 if unknown */
-  shoal_bytes zone;          /* node.zone, or empty. Absent in 0.1.0: check `size`. */
+  shoal_bytes zone;          /* node.zone, or empty. */
 } shoal_member;
 
 enum { SHOAL_SHARD_FIXED = 1U }; /* changes to the shard's home are ignored */

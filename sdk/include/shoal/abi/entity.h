@@ -271,8 +271,8 @@ typedef struct shoal_effects {
   void (*accept)(const struct shoal_turn* turn);
 } shoal_effects;
 
-/* Since revision 3: the host's memory for a message that `examine` has decoded, so that the turn of its
- * record need not decode it again. */
+/* The host's memory for a message that `examine` has decoded, so that the turn of its record need not decode
+ * it again. */
 typedef struct shoal_decoded {
   uint32_t size;     /* sizeof(shoal_decoded) */
   uint32_t capacity; /* of `object`, in bytes */
@@ -306,7 +306,7 @@ typedef struct shoal_turn {
    * discards such a turn, and treats the input as late, unless the turn calls `accept`, or passes the input
    * on towards a type downstream. */
   int64_t watermark_ms;
-  shoal_decoded* decoded; /* since revision 3; may be NULL */
+  shoal_decoded* decoded; /* may be NULL */
 } shoal_turn;
 
 /* Values for shoal_message_type.flags. */
@@ -435,8 +435,8 @@ typedef struct shoal_entity_type {
    */
   shoal_status (*on_alarm)(void* type, void* slot, const shoal_turn* turn);
 
-  /* Since revision 3: does the work of `event_time`, or of `entity_id` if `time_ms` is NULL, and may keep the
-   * decoded message in `decoded`, unless that is NULL. Optional. [any-thread] */
+  /* Does the work of `event_time`, or of `entity_id` if `time_ms` is NULL, and may keep the decoded message
+   * in `decoded`, unless that is NULL. Optional. [any-thread] */
   shoal_status (*examine)(void* type, uint32_t message_index, shoal_bytes body, int64_t* time_ms,
                           const shoal_writer* id, const shoal_writer* error, shoal_decoded* decoded);
 } shoal_entity_type;

@@ -13,7 +13,7 @@ extern "C" {
 
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
-/* The ABI revision. A host loads the modules of its own revision and of all earlier ones. */
+/* The ABI revision. A host loads the modules of its own revision, back to the previous release's. */
 #define SHOAL_ABI UINT32_C(3)
 
 #define SHOAL_MODULE_ENTRY_NAME "shoal_module_entry"
@@ -29,7 +29,7 @@ typedef struct shoal_host {
   uint32_t size; /* sizeof(shoal_host) */
   uint32_t abi;  /* SHOAL_ABI of the host */
   void* state;
-  const char* version; /* the host's version, such as "0.1.0" */
+  const char* version; /* the host's version, such as "0.3.0" */
   shoal_allocator allocator;
   /* Writes a line of UTF-8, truncated to 4,096 bytes, to the host's log under the module's name.
    * [any-thread] */
@@ -50,12 +50,11 @@ typedef struct shoal_host {
   /* The absolute path of the directory with the data files of the module's bundle, which the module must not
    * change. NULL if the module was not loaded from a bundle. */
   const char* data_directory;
-  /* Since revision 2: the absolute path of a directory, which may not exist yet, for what the module can
-   * fetch or compute again. All versions of the module share it, and it outlasts a restart. NULL if there is
-   * none. */
+  /* The absolute path of a directory, which may not exist yet, for what the module can fetch or compute
+   * again. All versions of the module share it, and it outlasts a restart. NULL if there is none. */
   const char* cache_directory;
-  /* Since revision 3: replaces the metrics that the module keeps itself, such as those of a library. The host
-   * exports them beside the registered ones. sdk/ABI.md specifies the JSON. Returns TOO_LARGE beyond 4 MiB.
+  /* Replaces the metrics that the module keeps itself, such as those of a library. The host exports them
+   * beside the registered ones. sdk/ABI.md specifies the JSON. Returns TOO_LARGE beyond 4 MiB.
    * [any-thread] */
   shoal_status (*publish_metrics)(void* state, shoal_bytes json);
 } shoal_host;

@@ -12,7 +12,7 @@
 // Input behind the watermark must not reach a window that the watermark has passed, whether or not that
 // window has been reported. Its pane therefore has a *shift*, which is added to the key's offset. A hopping
 // pane with a shift has a row of its own, and is not part of its first windows. A session starts that much
-// before its pane; only the SDK of 0.2.0 has opened such sessions.
+// before its pane; the SDK opens no such session, but stored rows may have one.
 
 #include <algorithm>
 #include <optional>

@@ -237,14 +237,24 @@ TEST(StoredShapes, AChangeThatTheFormerModuleCannotReadIsOneWay) {
   EXPECT_EQ(refusal({with<Item>("state"), by(Way::start, with<Noted>("state"))}), "");
 }
 
-TEST(StoredShapes, AModuleOfTheFormerSdkReadsNoVersionedRows) {
-  const Arrival former = arriving(
-      R"({"collections":[{"type":"shop","name":"a","kind":"Map","key":[0],"value":0}],
-          "shapes":[{"kind":"integer","min":0,"max":9,"members":[],"removed":[]}]})");
-  const Arrival two_way = with_rows<Map<int, Revertible, int>>();
-  EXPECT_EQ(refusal({former, with_rows<Map<int, int>>(), former}), "");
-  EXPECT_THAT(refusal({former, two_way, former}), HasSubstr("its SDK cannot read"));
-  EXPECT_THAT(refusal({former, by(Way::start, two_way)}), HasSubstr("rebuilt with this SDK"));
+TEST(StoredShapes, ARebuildReadsACatalogWithoutCodecsAndWithRepeatedEnumerators) {
+  const Result<ShapeCatalog> catalog = ShapeCatalog::decode(R"({"shop":{"type":"shop","readers":[7],"values":[
+      {"role":0,"name":"","kind":"","key":[],"versions":[{"number":1,"codec":"","shape":0,"is_written":true}],
+       "shapes":[{"kind":"integer","min":0,"max":1,"removed":[],"members":[
+           {"name":"open","required":false,"number":0},{"name":"paid","required":false,"number":1},
+           {"name":"paid","required":false,"number":3}]}]}]}})");
+  ASSERT_TRUE(catalog.has_value()) << catalog.error().message;
+  for (const char* codec : {"json", "msgpack"})
+    EXPECT_TRUE(catalog.value().conflicts(with<Plain>("state", "", codec), {}).empty()) << codec;
+  EXPECT_THAT(text_of(catalog.value().conflicts(with<Reordered>("state"), {})),
+              HasSubstr("another number for 'paid'"));
+}
+
+TEST(StoredShapes, ARebuildWithACodecCanRunBesideAFormerReleaseWithoutOne) {
+  const Arrival rebuild = with_rows<Map<int, Item>>();
+  Arrival former = rebuild;
+  former.types.at(0).shapes.values.at(0).versions.at(0).codec.clear();
+  EXPECT_EQ(refusal({former, by(Way::start, rebuild)}), "");
 }
 
 TEST(StoredShapes, OnlyAReplacementConvertsEventsAndLaterStates) {
@@ -318,7 +328,10 @@ TEST(StoredShapes, ATypeKeepsItsShapesWhenAnotherOneChanges) {
 TEST(StoredShapes, AnInvalidDocumentDeclaresNothing) {
   EXPECT_FALSE(modules::read_stored_shapes("{"));
   EXPECT_FALSE(modules::read_stored_shapes(
-      R"({"collections":[{"type":"a","name":"b","kind":"c","key":[],"value":0}],"shapes":[]})"));
+      R"({"collections":[{"type":"a","name":"b","kind":"c","key":[],"value":0}],"values":[],
+          "shapes":[]})"));
+  EXPECT_FALSE(modules::read_stored_shapes(R"({"collections":[],"shapes":[]})"));
+  EXPECT_TRUE(modules::read_stored_shapes(R"({"collections":[],"values":[],"shapes":[]})"));
 }
 
 }  // namespace

@@ -130,6 +130,19 @@ TEST_F(ModuleLoadingTest, AMissingFileIsReportedAndTheOthersRun) {
   EXPECT_THAT(loading_->status().check().reason, HasSubstr("missing.so"));
 }
 
+TEST_F(ModuleLoadingTest, AModuleThatIsTooOldIsReportedUntilItIsRebuilt) {
+  const std::filesystem::path file = directory_ / "good.so";
+  tests::write_file(file, tests::read_file(tests::test_module("older_abi")));
+  start({file});
+  ASSERT_TRUE(comes_true([&] { return loading_->status().check().reason.find("ABI") != std::string::npos; }));
+  EXPECT_THAT(loading_->status().check().reason, HasSubstr("rebuild it with this release's SDK"));
+  EXPECT_TRUE(loading_->runtime().list().empty());
+  tests::write_file(file, tests::read_file(tests::test_module("good")));
+  loading_->reload([](const Result<void>& applied) { EXPECT_TRUE(applied.has_value()); });
+  EXPECT_TRUE(comes_true([&] { return loading_->status().check().reason.empty(); }));
+  EXPECT_EQ(loading_->runtime().list().size(), 1U);
+}
+
 TEST_F(ModuleLoadingTest, WhatWaitsAtTheEndIsNotLoaded) {
   start({slow_, tests::test_module("good")});
   ASSERT_TRUE(comes_true([&] { return loading_->status().current() == slow_; }));

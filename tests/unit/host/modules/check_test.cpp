@@ -81,6 +81,12 @@ TEST(CheckTest, NamesRefusedHandshake) {
                                                  ": built for ABI revision 99, this host has revision 3"));
 }
 
+TEST(CheckTest, SaysToRebuildAModuleThatIsTooOld) {
+  const CheckReport report = check("older_abi");
+  EXPECT_FALSE(report.passed);
+  EXPECT_THAT(report.text, HasSubstr("rebuild it with this release's SDK"));
+}
+
 TEST(CheckTest, NamesFailingInitAndStillEndsIt) {
   const auto report = check("good", R"({"refuse": "no licence"})");
   EXPECT_FALSE(report.passed);

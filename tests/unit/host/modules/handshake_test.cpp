@@ -48,6 +48,20 @@ TEST_F(ModuleTableTest, HandshakeComesFirst) {
   EXPECT_THAT(refusal(), HasSubstr("wrong magic number"));
 }
 
+TEST_F(ModuleTableTest, OnlyRevisionsSinceThePreviousReleaseAreAccepted) {
+  module_.abi = abi_revision_min;
+  EXPECT_EQ(refusal(), "");
+  module_.abi = 1;
+  EXPECT_EQ(refusal(),
+            "module name was built for ABI revision 1, but this host needs revision 3 or later: rebuild it "
+            "with this release's SDK, and then run `shoal apply`");
+  module_.abi = 2;
+  module_.built_with = "Python";
+  EXPECT_EQ(refusal(),
+            "module name was built for ABI revision 2, but this host needs revision 3 or later: run `shoal "
+            "pack` again with this release, and then `shoal apply`");
+}
+
 TEST_F(ModuleTableTest, LargerTableIsTaken) {
   module_.size = sizeof(shoal_module) + 64;
   EXPECT_EQ(refusal(), "");
@@ -158,7 +172,7 @@ TEST_F(EntityTableTest, FactoryIsChecked) {
 
 TEST_F(EntityTableTest, SizesAreChecked) {
   constexpr std::uint32_t whole = sizeof(shoal_entity_type);
-  for (const std::uint32_t size : {0U, whole - 16, whole + 1, ~0U}) {
+  for (const std::uint32_t size : {0U, whole - 8, whole + 1, ~0U}) {
     types_[0].size = types_[1].size = size;
     EXPECT_THAT(refusal(), HasSubstr("entity type 0: its size field is wrong")) << size;
   }

@@ -269,5 +269,22 @@ TEST_F(RegistryTest, StrategiesThatAreRefusedLeaveThoseThatAreThere) {
   EXPECT_EQ(registry_->strategies().size(), 64U);
 }
 
+TEST(OutdatedModules, AreThoseBelowTheHostsAbiRevision) {
+  const auto info = [](const char* id, const char* built_with, std::uint32_t abi) {
+    ModuleInfo module{};
+    module.id = id;
+    module.version = "1.0";
+    module.built_with = built_with;
+    module.abi = abi;
+    return module;
+  };
+  const ModuleInfo current = info("cars", "gcc", SHOAL_ABI);
+  EXPECT_EQ(outdated_modules({current}), "");
+  EXPECT_EQ(outdated_modules({info("ships", "gcc", 2), current, info("trains", "Python", 2)}),
+            "module ships 1.0 was built for ABI revision 2: rebuild it with this release's SDK, and then run "
+            "`shoal apply`; module trains 1.0 was built for ABI revision 2: run `shoal pack` again with this "
+            "release, and then `shoal apply`");
+}
+
 }  // namespace
 }  // namespace shoal::modules
