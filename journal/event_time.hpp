@@ -10,7 +10,7 @@
 namespace shoal::journal {
 
 // How far timed input is behind the watermark of the partition that it stems from. It is empty for punctual
-// input, and always before cluster version 2.
+// input.
 class Behind {
  public:
   enum class IfLate : std::uint8_t { refuse, run };

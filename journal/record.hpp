@@ -36,10 +36,10 @@ enum class RecordKind : std::uint8_t {
   producer = 12,         // the transactional producer that may send the shard's emits
   change_times = 13,     // when entities last changed; part of a checkpoint
   watermarks = 14,       // the shard's progress in event time
-  fragment = 15,         // a piece of a larger record; since cluster version 2
-  light_begin = 16,      // the shard's small tables are rewritten from here on; since cluster version 3
-  light_end = 17,        // they are complete; since cluster version 3
-  annotation = 18,       // a fact about the shard that no turn has produced; since cluster version 3
+  fragment = 15,         // a piece of a larger record
+  light_begin = 16,      // the shard's small tables are rewritten from here on
+  light_end = 17,        // they are complete
+  annotation = 18,       // a fact about the shard that no turn has produced
 };
 
 struct Event {
@@ -55,7 +55,7 @@ inline constexpr std::int64_t seek_offset = -2;
 // A SourcePosition with this offset identifies no record. Its `timestamp_ms` is the partition's watermark at
 // the offset `finished_below`.
 inline constexpr std::int64_t watermark_offset = -3;
-// Likewise, but `timestamp_ms` is the newest Kafka timestamp so far; since cluster version 2.
+// Likewise, but `timestamp_ms` is the newest Kafka timestamp so far.
 inline constexpr std::int64_t timestamp_offset = -4;
 
 // Identifies the Kafka record that a turn consumed.

@@ -10,7 +10,7 @@ void describe(Fields& fields, Totals& totals) {
 void describe(Fields& fields, SourceActivity& source) {
   fields.add("name", source.name, "The name of the source.");
   fields.add("type", source.type, "The entity type that receives its records.");
-  fields.add("topics", source.topics, "The topics that it reads. Empty in cluster version 1.");
+  fields.add("topics", source.topics, "The topics that it reads.");
   fields.add("state", source.state, "As in the status. It is `running` only if it runs on every host.");
   fields.add("records_in", source.records_in, "Records read, per second.");
   fields.add("lag", source.lag, "The consumer lag, in records.");
@@ -92,8 +92,7 @@ void describe(Fields& fields, Overview& overview) {
   fields.add("sources", overview.sources, "The Kafka sources.");
   fields.add("types", overview.types, "The entity types.");
   fields.add("sinks", overview.sinks, "The Kafka sinks.");
-  fields.add("edges", overview.edges,
-             "Where each type has sent something since its hosts started. Empty in cluster version 1.");
+  fields.add("edges", overview.edges, "Where each type has sent something since its hosts started.");
   fields.add("event_time", overview.event_time, "The timed types and their sources.");
   fields.add("hosts", overview.hosts, "The members.");
   fields.add("levels", overview.levels,

@@ -200,7 +200,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     turns/turn_identity.cpp
     turns/turn_timing.cpp
     turns/turn_trace.cpp
-  LINKS shoal_codec shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_api
+  LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_api
         shoal_modules shoal_process spdlog::spdlog Threads::Threads)
 target_link_libraries(shoal_engine PRIVATE PkgConfig::SODIUM PkgConfig::ZSTD)
 target_include_directories(shoal_engine SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})

@@ -6,7 +6,6 @@
 #include <mutex>
 #include <utility>
 
-#include "cluster/version.hpp"
 #include "host/base/alarm.hpp"
 #include "host/base/worker.hpp"
 #include "host/config/type_settings.hpp"
@@ -48,7 +47,6 @@ Result<std::unique_ptr<journal::LaneLog>> open_kafka_log(journal::KafkaClientOpt
                                                          std::function<void()> wake) {
   options.owner = journal::OwnerId{process::random_number()};
   options.random = process::random_number;
-  options.may_have_old_successor = [] { return cluster::active_version() < 2; };
   options.wake = wake;
   SHOAL_TRY(client, journal::KafkaClient::create(std::move(settings), std::move(wake)));
   return std::unique_ptr<journal::LaneLog>(

@@ -174,10 +174,6 @@ Sequence KafkaShard::append(const RecordBody& body) {
   if (filling_count_ > 0 && filling_.size() + bytes > kafka_head_bytes + shared_.options.record_bytes_max) {
     finish_message();
   }
-  if (filling_marks_.begins_checkpoint && std::holds_alternative<CheckpointEnd>(body) &&
-      shared_.options.may_have_old_successor()) {
-    finish_message();
-  }
   if (filling_count_ == 0 && filling_.capacity() < kafka_head_bytes && !shared_.spare.empty()) {
     filling_ = std::move(shared_.spare.back());
     shared_.spare.pop_back();
@@ -226,8 +222,6 @@ void KafkaShard::send() {
     // Readers rely on an epoch not beginning with a gap (KafkaChain::disproves_base).
     if (!in_flight_.empty() && committed_ < chain_.epochs().back().first) return;
     Message& message = ready_.front();
-    const std::optional<Sequence> begin = message.marks.ends_checkpoint;
-    if (begin && committed_ < *begin && shared_.options.may_have_old_successor()) return;
     if (!shared_.topics.produce(shared_.windows.producer_of(place_), place_, message.ticket, message.bytes)) {
       shared_.is_blocked = true;
       return;
@@ -290,8 +284,7 @@ void KafkaShard::commit_front() {
   }
   make_reads_ready();
   delete_what_may_go();
-  const bool has_waiting_end = !ready_.empty() && ready_.front().marks.ends_checkpoint;
-  if (has_waiting_end || front.head.first == chain_.epochs().back().first) send();
+  if (front.head.first == chain_.epochs().back().first) send();
   if (!front.marks.closes) return;
   shared_.outcomes.emplace_back(KafkaShardClosed{shard_});
   end();

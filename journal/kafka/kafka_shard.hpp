@@ -53,9 +53,6 @@ struct KafkaLogOptions {
   std::function<bool()> are_ends_current = [] { return false; };
   // If set, this returns the sequence number at which a log begins that has never been claimed.
   std::function<Sequence(LogShard)> first_of{};
-  // Whether a host of release 0.1.0, which ignores KafkaChain::false_base, may own the log later. If so, a
-  // checkpoint's end is not sent until its beginning is committed (../KAFKA.md).
-  std::function<bool()> may_have_old_successor = [] { return false; };
   // If set, a claim is refused unless this admits its log. It must outlive the KafkaLog.
   LogMemory* memory = nullptr;
   std::size_t append_bytes_max = 8 * 1024 * 1024;

@@ -4,8 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "cluster/version.hpp"
-
 namespace shoal::sharding {
 
 namespace {
@@ -64,9 +62,8 @@ void LinkWatch::follow_members() {
   for (const Uid member : active) {
     if (member != member_list_.self()) peers_[member] = std::move(known[member]);
   }
-  // Hosts without cluster version 2 expect a ping in every round.
   const auto peer_count = static_cast<std::uint32_t>(peers_.size());
-  skipped_rounds_ = cluster::active_version() >= 2 ? (peer_count - 1) / quiet_pings_max : 0;
+  skipped_rounds_ = (peer_count - 1) / quiet_pings_max;
 }
 
 void LinkWatch::judge_peers() {

@@ -43,7 +43,7 @@ struct ClusterRecord {
   bool is_standalone() const { return !data_directory_id.empty(); }
 
   Uid writer{};
-  std::string cluster{};  // the cluster's name; empty if only standalone hosts of 0.1.0 have used the journal
+  std::string cluster{};            // the cluster's name; may be empty in an old journal of standalone hosts
   std::string data_directory_id{};  // set if the writer is a standalone host
   // The hosts that may be running shards, including downed ones until their leases have expired. The list is
   // empty after the last host has stopped in order.

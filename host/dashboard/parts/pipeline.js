@@ -4,7 +4,7 @@ import { use } from "../api.js";
 import { bytes, count, duration, plural, rate } from "../format.js";
 import { link, whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
-import { badge, note } from "./blocks.js";
+import { badge } from "./blocks.js";
 import "./graph.js";
 
 const node = (id, name, classes, content) => ({ id, name, classes, content });
@@ -86,9 +86,4 @@ function graphOf({ sources, types, sinks, edges: sent }) {
   return { label: "Pipeline", nodes, edges: edges.filter(({ from, to }) => ids.has(from) && ids.has(to)) };
 }
 
-export const pipeline = (overview) => [
-  overview.cluster_version < 2
-    ? note("What the types send is not shown in cluster version 1. Run shoal cluster raise-version 2.")
-    : nothing,
-  html`<directed-graph .graph=${graphOf(overview)}></directed-graph>`,
-];
+export const pipeline = (overview) => html`<directed-graph .graph=${graphOf(overview)}></directed-graph>`;

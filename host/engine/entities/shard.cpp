@@ -5,7 +5,6 @@
 
 #include <fmt/core.h>
 
-#include "cluster/version.hpp"
 #include "host/engine/entities/handler_call.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/modules/bounded_writer.hpp"
@@ -38,7 +37,7 @@ template <class Body>
   if (guard().screens()) [[unlikely]] {
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
-  if (turn.is_behind() && (!generations().judge_lateness() || cluster::active_version() < 2)) [[unlikely]] {
+  if (turn.is_behind() && !generations().judge_lateness()) [[unlikely]] {
     if (!turn.runs_if_late()) return refuse_late(turn);
     turn.set_timing(SHOAL_TIMING_UNTIMED);
   }

@@ -285,10 +285,7 @@ TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const 
       prepared.reason == DeadLetterReason::none ? time.judge(record, now) : prepared.reason;
   if (reason == DeadLetterReason::no_time) count(partition.counters().no_time);
   if (reason == prepared.reason) return prepared;
-  std::string error = why_untimely(record, watermark_ms);
-  if (reason == DeadLetterReason::late)  // only in cluster version 1; afterwards the turn decides
-    error += "; open windows take such records only after `shoal cluster raise-version 2`";
-  return refuse(record, tag, reason, error);
+  return refuse(record, tag, reason, why_no_time);
 }
 
 // Returns false if the partition now waits before the record. Sets `result` if the record is a dead letter.
@@ -343,8 +340,7 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
         fmt::format(
             "the record at offset {} must be forwarded to shard {}, but has {} bytes, which exceeds {}, or "
             "make the record a dead letter with 'shoal skip {}', and replay that",
-            record.offset, receiver.value, bytes, shard.journal()->log().describe_limit(),
-            shard.type().name));
+            record.offset, receiver.value, bytes, TurnLimit::description, shard.type().name));
   } else if (shard.tells().windows().forward_bytes() >= forward_overdraft_bytes_max) {
     rewind_batch();  // back-pressure acts only between batches
   } else {

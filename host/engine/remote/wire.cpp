@@ -5,7 +5,6 @@
 
 #include <fmt/core.h>
 
-#include "cluster/version.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 #include "journal/fields.hpp"
@@ -96,6 +95,7 @@ std::optional<WatermarkReport> read_report(std::string_view bytes) {
       TypeNumber{fields.number_of<std::uint32_t>()}, ShardId{fields.number_of<std::uint32_t>()},
       Watermarks{fields.number(), fields.signed_number(), fields.signed_number(), fields.signed_number()},
       fields.number() != 0, fields.number() != 0};
+  // A host of the previous release omits this field until it has learned the cluster version.
   if (!fields.at_end()) report.awaited_ms = fields.signed_number();
   const Watermarks& marks = report.watermarks;
   const bool is_valid = fields.ok() && std::min(marks.partitions_ms, marks.output_ms) >= no_watermark &&
@@ -215,7 +215,7 @@ void SectionWriter::add(const WatermarkReport& report) {
     journal::put_signed(fields, time_ms);
   fields.put(report.is_memory_full ? 1U : 0U);
   fields.put(report.has_stash ? 1U : 0U);
-  if (cluster::active_version() >= 2) journal::put_signed(fields, report.awaited_ms);
+  journal::put_signed(fields, report.awaited_ms);
   end_entry(fields.end());
 }
 

@@ -9,15 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/version.hpp"
-
 namespace shoal::engine {
 
 inline constexpr std::size_t replica_state_bytes_max = 8 * 1024 * 1024;  // one entity's JSON
-// The limit that all members accept.
-inline std::size_t active_replica_state_bytes_max() {
-  return cluster::active_version() >= 3 ? replica_state_bytes_max : 512 * 1024;
-}
 
 // How much of a shard's ChangeFeed a host has received.
 struct FeedCursor {

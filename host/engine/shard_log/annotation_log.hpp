@@ -1,6 +1,5 @@
 #pragma once
-// AnnotationLog keeps a shard's Annotations in its log. Below cluster version 3, they stay in memory until
-// that version is raised. An instance is owned by the shard's journal. [lane]
+// AnnotationLog keeps a shard's Annotations in its log. An instance is owned by the shard's journal. [lane]
 
 #include "host/engine/shard_log/log_appender.hpp"
 #include "host/engine/shard_tables/annotations.hpp"
@@ -16,14 +15,12 @@ class AnnotationLog {
   Annotations& annotations() { return annotations_; }
   // Requires: nothing is staged for the next log record.
   void append_changes() {
-    if (annotations_.has_unlogged() && log_.may_annotate()) [[unlikely]]
+    if (annotations_.has_unlogged()) [[unlikely]]
       annotations_.take_unlogged([this](const journal::Annotation& one) { log_.append(one); });
   }
 
   // --- See LoggedTable
-  void begin_checkpoint(const CheckpointWriter& writer) const {
-    if (log_.may_annotate()) annotations_.for_each(writer.append);
-  }
+  void begin_checkpoint(const CheckpointWriter& writer) const { annotations_.for_each(writer.append); }
   static bool write_checkpoint(const CheckpointWriter&) { return true; }
   void clear() { annotations_ = {}; }
 

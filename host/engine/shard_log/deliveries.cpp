@@ -105,7 +105,7 @@ bool Deliveries::rewrite_emit(const journal::EmitId& id, const RetainedEmit& con
   std::vector<journal::Header> headers;
   const journal::PendingEmit emit{id, emit_of(content, headers)};
   const journal::CheckpointPart part{{}, std::span(&emit, 1), {}};
-  if (!needs_.log.fits_with_headroom(part)) return false;
+  if (!LogAppender::can_append(part)) return false;
   needs_.log.append(part);
   return true;
 }

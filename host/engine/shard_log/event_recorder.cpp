@@ -28,7 +28,7 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
   const bool lacks_state = recorded.replaces_state() && !std::holds_alternative<journal::States>(body);
   if (lacks_state || lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
-    turn.set_error(why_too_large(turn, "events, outputs and messages", next_.log()));
+    turn.set_error(why_too_large(turn, "events, outputs and messages"));
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
   state.revision = revision;
@@ -42,7 +42,7 @@ void EventRecorder::replace_with_state(journal::RecordBody& body, const modules:
                                        const void* slot) {
   const auto& turn = std::get<journal::TurnRecord>(body);
   state_bytes_.clear();
-  if (type.behaviour.save(slot, next_.log().state_bytes_max(), state_bytes_) != SHOAL_STATUS_OK) return;
+  if (type.behaviour.save(slot, next_.log().turn_bytes_max(), state_bytes_) != SHOAL_STATUS_OK) return;
   state_ = {turn.entity,
             turn.revision,
             type.behaviour.state_version(),

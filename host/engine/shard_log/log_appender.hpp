@@ -9,10 +9,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <string>
+#include <string_view>
 #include <variant>
 
-#include "cluster/version.hpp"
 #include "host/engine/shard_log/commit_schedule.hpp"
 #include "host/engine/shard_log/log_ownership.hpp"
 #include "host/engine/shard_tables/last_changes.hpp"
@@ -25,8 +24,10 @@ namespace shoal::engine {
 
 struct TurnLimit {
   static constexpr std::size_t highest_bytes_max = 32 * 1024 * 1024;
+  // Completes the sentence "... exceeds", and names the remedy.
+  static constexpr std::string_view description = "journal.turn_size_max: raise that key";
+
   std::size_t bytes_max = 16 * 1024 * 1024;  // journal.turn_size_max
-  cluster::Version (*cluster_version)() = cluster::active_version;
 };
 
 class LogAppender {
@@ -41,36 +42,25 @@ class LogAppender {
   journal::Sequence next() const { return journal::Sequence{ownership_.next()}; }
   // The size up to which log records are filled.
   std::size_t record_bytes_max() const { return log_->record_bytes_max(); }
-  // Whether a larger log record may be written in fragments. Hosts of cluster version 1 cannot read those.
-  bool may_fragment() const { return may_fragment_ || (may_fragment_ = limit_.cluster_version() >= 2); }
-  std::size_t turn_bytes_max() const { return may_fragment() ? limit_.bytes_max : record_bytes_max(); }
-  // The limit for an entity's state, and for the rows that a turn changes.
-  std::size_t state_bytes_max() const { return may_fragment() ? limit_.bytes_max : record_bytes_max() / 2; }
+  // The limit for a turn, for an entity's state, and for the rows that a turn changes. A log record that is
+  // well above `record_bytes_max` is written in fragments.
+  std::size_t turn_bytes_max() const { return limit_.bytes_max; }
   // The limit for the successor of a stored state. One that was stored under a higher limit keeps the
   // highest.
   std::size_t state_bytes_max(std::size_t stored_bytes) const {
-    const std::size_t bytes_max = state_bytes_max();
-    return stored_bytes > bytes_max && may_fragment() ? TurnLimit::highest_bytes_max : bytes_max;
+    return stored_bytes > limit_.bytes_max ? TurnLimit::highest_bytes_max : limit_.bytes_max;
   }
   // A state may have grown by events, or under a higher limit.
-  std::size_t snapshot_bytes_max() const {
-    return may_fragment() ? journal::joined_record_bytes_max - record_bytes_max() : state_bytes_max();
-  }
-  // Completes the sentence "... exceeds", and names the remedy.
-  std::string describe_limit() const {
-    return may_fragment() ? "journal.turn_size_max: raise that key"
-                          : "the maximum size of a log record: run 'shoal cluster raise-version 2'";
-  }
+  std::size_t snapshot_bytes_max() const { return journal::joined_record_bytes_max - record_bytes_max(); }
   bool fits(const journal::RecordBody& body) const {
     const std::size_t bytes_max = turn_bytes_max();
     return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
   }
-  bool fits_with_headroom(const journal::RecordBody& body) const {
-    return journal::encoded_bytes(body) <=
-           (may_fragment() ? journal::joined_record_bytes_max : journal::with_headroom(record_bytes_max()));
+  static bool can_append(const journal::RecordBody& body) {
+    return journal::encoded_bytes(body) <= journal::joined_record_bytes_max;
   }
 
-  // Requires: `fits_with_headroom(body)`.
+  // Requires: `can_append(body)`.
   void append(const journal::RecordBody& body) {
     new_bytes_ += write(body);
     for (const journal::TellBlock& block : journal::tells_sent_by(body))
@@ -78,7 +68,7 @@ class LogAppender {
     if (last_changes_ != nullptr) last_changes_->apply(body);
   }
   // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
-  // `fits_with_headroom(body)`.
+  // `can_append(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
   // These two functions count replayed log records like appended ones.
   void replayed(std::size_t bytes) {
@@ -107,9 +97,6 @@ class LogAppender {
     state_version_ = from.state_version;
     earlier_state_version_ = from.earlier_state_version;
   }
-  // Hosts of cluster version 2 cannot read light checkpoints or annotations.
-  bool may_write_light() const { return limit_.cluster_version() >= 3; }
-  bool may_annotate() const { return limit_.cluster_version() >= 3; }
 
   // Called for each log record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {
@@ -169,7 +156,6 @@ class LogAppender {
     ownership_.advance();
   }
   [[gnu::noinline]] void store_fragments(const journal::RecordBody& body) {
-    SHOAL_ASSERT(may_fragment());
     const journal::Sequence first = next();
     journal::for_each_fragment({shard_, {}, first, journal::kind_of(body)}, body, record_bytes_max(),
                                [this](const journal::Fragment& fragment) { store(fragment); });
@@ -181,7 +167,6 @@ class LogAppender {
   LogOwnership& ownership_;
   LastChanges* last_changes_;
   TurnLimit limit_;
-  mutable bool may_fragment_ = false;  // a cluster version is never lowered
   CommitSchedule schedule_;
   std::size_t new_bytes_ = 0;
   std::size_t new_tell_bytes_ = 0;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/version.hpp"
 #include "host/engine/shard_tables/partition_watermark.hpp"
 
 namespace shoal::engine {
@@ -83,7 +82,7 @@ void Positions::stage_newest(const SourcePositions::Position& logged, std::int64
         run.offset > last.offset.value)
       last = mark_of(run);
   }
-  if (timestamp_ms <= std::max(last.timestamp_ms, logged.newest_ms) || cluster::active_version() < 2) return;
+  if (timestamp_ms <= std::max(last.timestamp_ms, logged.newest_ms)) return;
   staged_.insert(staged_.begin(),
                  {logged.source, logged.partition.value, journal::timestamp_offset, 0, timestamp_ms});
 }

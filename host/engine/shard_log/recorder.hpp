@@ -63,9 +63,9 @@ class Recorder {
 };
 
 // The error of a turn that is too large. `effects` names what is recorded.
-inline std::string why_too_large(const Turn& turn, std::string_view effects, const LogAppender& log) {
+inline std::string why_too_large(const Turn& turn, std::string_view effects) {
   const bool keeps_record = turn.changes().ordered_asks > 0 && turn.abi()->record != nullptr;
-  return "the turn's " + std::string(effects) + " exceed " + log.describe_limit() +
+  return "the turn's " + std::string(effects) + " exceed " + std::string(TurnLimit::description) +
          (keeps_record ? "; each ordered ask includes a copy of the turn's Kafka record" : "");
 }
 

@@ -224,7 +224,7 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
                         .bytes_max = appender_.turn_bytes_max(),
                         .tell_windows = is_consumed || record == nullptr ? &tables_.tells.windows() : nullptr,
                         .record = is_consumed ? record : nullptr});
-  options_.turn->rows().begin(tables_.rows, appender_.state_bytes_max());
+  options_.turn->rows().begin(tables_.rows, appender_.turn_bytes_max());
   return number_emits();
 }
 
@@ -327,13 +327,13 @@ shoal_status ShardJournal::publish(Turn& turn, const void* slot, const DurableSt
 
 shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, const void* slot) {
   const modules::EntityType& type = *turn.entity().type;
-  const modules::BoundedWriter json(active_replica_state_bytes_max());
+  const modules::BoundedWriter json(replica_state_bytes_max);
   const shoal_status status = type.behaviour.describe(slot, json.abi());
   if (status == SHOAL_STATUS_TOO_LARGE) {
     turn.set_error(
         fmt::format("the state of entity {} is too large: as JSON, an entity of the replicated type {} has "
                     "at most {} KiB",
-                    id, type.name, active_replica_state_bytes_max() / 1024));
+                    id, type.name, replica_state_bytes_max / 1024));
   } else if (status != SHOAL_STATUS_OK) {
     turn.set_error(fmt::format("the state of entity {} of type {}: `describe` failed", id, type.name));
   } else if (!feed_->has_capacity(id, json.text().size())) {

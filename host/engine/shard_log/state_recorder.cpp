@@ -13,20 +13,14 @@ namespace {
 constexpr std::size_t state_bytes_beside = 32;  // the maximum overhead of a state and its id in a record
 
 // The state is saved once more, without a bound, to learn its size.
-std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot,
-                          const LogAppender& log) {
+std::string why_not_saved(const modules::EntityType& type, std::string_view id, const void* slot) {
   std::vector<std::uint8_t> state;
   if (type.behaviour.save(slot, SIZE_MAX, state) != SHOAL_STATUS_OK)
     return fmt::format("the state of entity {} of type {}: `save` failed", id, type.name);
   return fmt::format(
       "the state of entity {} of type {} has {} bytes, which exceeds {}, split the state among several "
       "entities, or keep its collections in rows (shoal::Map)",
-      id, type.name, state.size(), log.describe_limit());
-}
-
-// Without fragments, a turn leaves space for positions and, if it emits, for the staged turns.
-std::size_t bytes_max_of(const Turn& turn, const LogAppender& log) {
-  return log.may_fragment() ? log.turn_bytes_max() : log.turn_bytes_max() / 8 * (turn.emits() > 0 ? 6 : 7);
+      id, type.name, state.size(), TurnLimit::description);
 }
 
 }  // namespace
@@ -69,7 +63,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const shoal_status status =
       erases ? shoal_status{SHOAL_STATUS_OK} : type.behaviour.save(slot, capacity, bytes_);
   if (status != SHOAL_STATUS_OK) {
-    turn.set_error(why_not_saved(type, id, slot, next_.log()));
+    turn.set_error(why_not_saved(type, id, slot));
     return {.status = status};
   }
   const std::size_t size = bytes_.size() - at;
@@ -85,9 +79,8 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const bool emits = turn.emits() > 0;
   const std::size_t effect_bytes =
       recorded.row_and_reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
-  if (lacks_dead_letter(turn) || effect_bytes > capacity ||
-      size + effect_bytes > std::max(capacity, bytes_max_of(turn, next_.log()))) {
-    turn.set_error(why_too_large(turn, "state, outputs, messages, rows and reminders", next_.log()));
+  if (lacks_dead_letter(turn) || size + effect_bytes > capacity) {
+    turn.set_error(why_too_large(turn, "state, outputs, messages, rows and reminders"));
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
@@ -110,7 +103,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
 void StateRecorder::note_initial_state(const Turn& turn, const void* slot, DurableState& state) {
   const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   const std::size_t at = bytes_.size();
-  if (behaviour.save(slot, next_.log().state_bytes_max(), bytes_) != SHOAL_STATUS_OK) return;
+  if (behaviour.save(slot, next_.log().turn_bytes_max(), bytes_) != SHOAL_STATUS_OK) return;
   state.saved_hash = state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, bytes_.size() - at},
                                 behaviour.state_version());
   bytes_.resize(at);

@@ -300,8 +300,7 @@ void DurableShards::open(Shard& shard) {
                       ctx_.shards.find(shard.type_number())->plan.placement->shard_count(),
                       shard.journal()->ownership());
   }
-  if (shard.journal()->log().may_annotate())
-    shard.guard().restore_parked(shard.journal()->annotations().of(Annotations::Kind::parked));
+  shard.guard().restore_parked(shard.journal()->annotations().of(Annotations::Kind::parked));
   open_crash_log(ctx_, shard);
   if (shard.journal()->log_ownership().has_uncommitted()) has_crash_notes_ = true;
   warn_of_newer_states(shard);

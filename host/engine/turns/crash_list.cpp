@@ -4,8 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "cluster/version.hpp"
-
 namespace shoal::engine {
 
 namespace {
@@ -62,7 +60,6 @@ bool CrashList::parks_entity(const Crash& crash) const {
   return !crash.turn.has_message() || count_of_entity(crash) >= crashes_to_park;
 }
 
-// At cluster version 1, a member cannot tell the coordinator that it is suspended alone.
 Suspension CrashList::suspension(TypeNumber type, std::string_view file, std::string_view member) const {
   Suspension found = Suspension::none;
   std::vector<const Crash*> window;
@@ -72,8 +69,7 @@ Suspension CrashList::suspension(TypeNumber type, std::string_view file, std::st
     if (window.size() > crashes_to_suspend) window.erase(window.begin());
     if (window.size() < crashes_to_suspend || crash.unix_ms - window.front()->unix_ms > crash_window_ms)
       continue;
-    if (cluster::active_version() < 2 ||
-        std::ranges::count(window, crash.member, &Crash::member) < std::ssize(window))
+    if (std::ranges::count(window, crash.member, &Crash::member) < std::ssize(window))
       return Suspension::everywhere;
     if (crash.member == member) found = Suspension::on_member;
   }

@@ -237,8 +237,7 @@ shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
     const std::size_t names = entry.type->name.size() + entry.type->message(parts.message).name.size();
     const auto status = turn.durable_->add_tell(Envelope::size_of(parts) + names + tell_bytes_beside);
     if (status == SHOAL_STATUS_TOO_LARGE)
-      return refuse_size(turn,
-                         "the turn's tells exceed journal.turn_size_max, or 1 MiB in cluster version 1");
+      return refuse_size(turn, "the turn's tells exceed journal.turn_size_max");
     if (status != SHOAL_STATUS_OK) return status;
     turn.begin_sending();
     turn.options_.outgoing->add_unbounded(parts);

@@ -1,12 +1,12 @@
 #pragma once
-// These functions decide whether a Kafka record gets a timed turn, an untimed turn, or none. [any-thread]
+// These functions set a Kafka record's event time, and compare it with the watermark. [any-thread]
 
 #include <fmt/core.h>
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
-#include "cluster/version.hpp"
 #include "host/config/config.hpp"
 #include "host/engine/counters/dead_letter.hpp"
 #include "journal/event_time.hpp"
@@ -25,22 +25,20 @@ inline bool is_record_behind(const shoal_record& record, std::int64_t watermark_
   return record.timing == SHOAL_TIMING_TIMED && record.event_time_ms < watermark_ms;
 }
 
-// Returns the reason if the record is a dead letter. If it is behind the watermark, its turn decides that.
-// Hosts of cluster version 1 cannot pass that decision on, so there such a record is late, and becomes
-// untimed.
+// Returns `no_time` if the record lacks a time. A record behind the watermark is only marked, because its
+// turn decides whether it is late.
 inline DeadLetterReason judge_record(shoal_record& record, const config::SourceTime& rules,
                                      std::int64_t watermark_ms) {
   if (record.timing == SHOAL_TIMING_NONE) return DeadLetterReason::no_time;
   if (!is_record_behind(record, watermark_ms)) return DeadLetterReason::none;
+  using enum journal::Behind::IfLate;
   const bool runs = rules.late_records == config::LateRecords::run;
-  if (cluster::active_version() >= 2) {
-    using enum journal::Behind::IfLate;
-    record.behind = journal::Behind::of(record.event_time_ms, watermark_ms, runs ? run : refuse).bits();
-    return DeadLetterReason::none;
-  }
-  record.timing = SHOAL_TIMING_UNTIMED;
-  return runs ? DeadLetterReason::none : DeadLetterReason::late;
+  record.behind = journal::Behind::of(record.event_time_ms, watermark_ms, runs ? run : refuse).bits();
+  return DeadLetterReason::none;
 }
+
+inline constexpr std::string_view why_no_time =
+    "the record has no timestamp: let its producer set one, or give the source time = \"message\"";
 
 inline std::string why_late(std::int64_t behind_ms) {
   return fmt::format(
@@ -50,13 +48,6 @@ inline std::string why_late(std::int64_t behind_ms) {
       "ctx.is_timed(), "
       "late_records = \"run\" lets the replay of a record run it untimed",
       behind_ms);
-}
-
-// Returns the error of such a dead letter.
-inline std::string why_untimely(const shoal_record& record, std::int64_t watermark_ms) {
-  if (record.timing == SHOAL_TIMING_NONE)
-    return "the record has no timestamp: let its producer set one, or give the source time = \"message\"";
-  return why_late(watermark_ms - record.event_time_ms);
 }
 
 }  // namespace shoal::engine

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <mutex>
 
-#include "cluster/version.hpp"
 #include "host/api/issue_text.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
@@ -140,10 +139,8 @@ class HorizonMonitor {
     }
   }
 
-  // A sender is known once all its shards have reported, and stays so while some are closed. Only the logs of
-  // cluster version 3 keep the receivers.
+  // A sender is known once all its shards have reported, and stays so while some are closed.
   void learn_senders(const config::Config& config, const engine::InputReport& report) {
-    if (cluster::active_version() < 3) return;
     const auto number_of = [&](const std::string& type) {
       return journal::type_number(log_name_of(config, type)).value;
     };

@@ -30,7 +30,7 @@ void MemoryExchange::poll(Clock::time_point now) {
     if (!member->is_tried && each.is_up_or_leaving()) has_tried_all_ = false;
     if (member->has_answered || now < member->retry_due) continue;
     member->retry_due = now + memory_call_retry;
-    // A member without a journal, or of an earlier release, refuses the call.
+    // A member without a journal refuses the call.
     memory_call.call(others_->calls(), name_in(*view, each.uid), {}, {}, memory_call_timeout,
                      [this, member](const Result<std::string>& answer) {
                        if (answer) memory_.merge(answer.value());

@@ -65,8 +65,7 @@ void list_parked(const HostParts& host, const std::string& name, std::size_t lim
 // Logs that the entity is parked since `unix_ms`, or with 0 that it is not, and waits for the commit.
 void store_parking(engine::Lane& lane, const engine::Shard* home, const std::string& id, std::int64_t unix_ms,
                    const Callback<void>& done) {
-  if (home == nullptr || !home->is_durable() || !home->journal()->log().may_annotate())
-    return done(success());
+  if (home == nullptr || !home->is_durable()) return done(success());
   home->journal()->annotate({journal::AnnotationKind::parked, id, static_cast<std::uint64_t>(unix_ms)});
   engine::await_commit(lane.core().ctx, lane.core().outflow, *home, done);
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/version.hpp"
 #include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
@@ -78,9 +77,7 @@ Result<std::string> SourceOperations::type_of(const std::string& source) {
   return found.settings->type;
 }
 
-// Hosts of cluster version 2 would list the further entries as sources.
 management::SourceNames SourceOperations::entries_to_pause(management::SourceNames names) {
-  if (cluster::active_version() < 3) return names;
   return {parts_.lanes->pauses().to_pause(names.sources)};
 }
 

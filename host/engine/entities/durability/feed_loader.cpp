@@ -44,7 +44,7 @@ bool FeedLoader::refresh_some(const DescribeId& describe) {
 }
 
 std::size_t FeedLoader::apply(std::string_view id, const Result<std::string>& json) const {
-  const bool is_readable = json && json.value().size() <= active_replica_state_bytes_max();
+  const bool is_readable = json && json.value().size() <= replica_state_bytes_max;
   context_.journal->feed()->apply(is_readable ? FeedChange{FeedState::present, id, json.value()}
                                               : FeedChange{FeedState::unreadable, id});
   if (!is_readable && context_.shared_state->feed_lines.admits()) {

@@ -57,7 +57,7 @@ bool LightCheckpoint::is_due(const Tick& tick) {
 void LightCheckpoint::tick(const Tick& tick) {
   ShardJournal& journal = *needs_.context.journal;
   if (is_under_way() || !needs_.states.is_store_open() || needs_.states.awaits_light_checkpoint()) return;
-  if (!is_due(tick) || !is_possible() || !journal.log().may_write_light()) return;
+  if (!is_due(tick) || !is_possible()) return;
   retained_bytes_ = tick.shared_log.value_or(SharedLog{}).retained_bytes;
   const std::size_t log_bytes = journal.log().total_bytes();
   begin({.point = journal.begin_light_checkpoint(), .log_bytes = log_bytes});

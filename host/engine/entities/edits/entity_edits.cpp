@@ -225,7 +225,7 @@ Result<EditDraft> EntityEdits::edit_durable(Turn& turn, const Edit& edit, const 
   const LogAppender& log = needs_.context.journal->log();
   if (draft.state.bytes.size() > log.state_bytes_max(current.durable.state_bytes))
     return error(ErrorCode::refused, "the state has {} bytes, which exceeds {}", draft.state.bytes.size(),
-                 log.describe_limit());
+                 TurnLimit::description);
   if (!draft.applies) return draft;
   turn.entity().type = &type;
   SHOAL_TRYV(needs_.context.journal->state_edited(turn, edit.id, result.slot().slot, current.durable));

@@ -7,15 +7,11 @@
 #include <set>
 #include <utility>
 
-#include "cluster/version.hpp"
-
 namespace shoal::engine {
 namespace {
 
 constexpr std::size_t letter_request_bytes = 128 * 1024;  // unless one letter is larger
 constexpr std::size_t letter_window_bytes = 1024 * 1024;  // in flight; half of a lane's inbox
-
-std::size_t letter_bytes_max() { return cluster::active_version() >= 2 ? records_body_bytes_max : 1'100'000; }
 
 std::optional<ShardId> shard_of_letter(const Letter& letter, Placement& placement) {
   // The type may have had more shards. Each of the present ones then has the letter's history.
@@ -90,7 +86,7 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
       }
       const std::size_t before = request.size();
       put_letter(request, delivery_.action, letters_[index]);
-      if (request.size() <= (queue.sent.empty() ? letter_bytes_max() : letter_request_bytes)) {
+      if (request.size() <= (queue.sent.empty() ? records_body_bytes_max : letter_request_bytes)) {
         queue.sent.push_back(index);
         continue;
       }

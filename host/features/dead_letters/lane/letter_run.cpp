@@ -84,7 +84,7 @@ TurnResult convert_and_run(LaneContext& ctx, const LaneSources& sources, Shard& 
     const std::int64_t watermark_ms = shard.journal()->watermarks().input_ms();
     stamp_record(record, rules);
     if (const auto reason = judge_record(record, rules, watermark_ms); reason != DeadLetterReason::none)
-      return refuse(reason, why_untimely(record, watermark_ms));
+      return refuse(reason, why_no_time);
   }
   letter->set_prepared(record);
   return shard.run(ctx.turn, input);
