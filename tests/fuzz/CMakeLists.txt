@@ -107,11 +107,11 @@ shoal_fuzz_target(sdk_short_cuts shoal::json shoal::msgpack)
 shoal_fuzz_target(sdk_state shoal::testkit shoal::json shoal::msgpack)
 shoal_fuzz_target(registry_record registry_linked)
 shoal_fuzz_target(tracing shoal_otlp)
-shoal_fuzz_target(section shoal_codec shoal_envelopes DEFINITIONS XXH_INLINE_ALL
+shoal_fuzz_target(section shoal_envelopes DEFINITIONS XXH_INLINE_ALL
                   SOURCES engine/messages/entity_ref.cpp engine/messages/hosts.cpp
                           engine/remote/section_pieces.cpp engine/remote/wire.cpp)
 shoal_fuzz_target(blockage shoal_envelopes SOURCES engine/counters/blockage.cpp)
-shoal_fuzz_target(crashes shoal_codec shoal_envelopes DEFINITIONS XXH_INLINE_ALL
+shoal_fuzz_target(crashes shoal_envelopes DEFINITIONS XXH_INLINE_ALL
                   SOURCES engine/messages/entity_ref.cpp engine/turns/crash.cpp engine/turns/crash_list.cpp
                           engine/turns/turn_trace.cpp)
 shoal_fuzz_target(letters shoal_envelopes DEFINITIONS XXH_INLINE_ALL

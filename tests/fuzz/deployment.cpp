@@ -29,7 +29,7 @@ void check_target(const Deployment& current, const Target* target, const Answers
 void check_calls(std::string_view input) {
   using namespace application;
   const auto encode_one = [](const auto& one) { return encode(one); };
-  std::ignore = check_reads_back(input, decode_status, encode_one);
+  std::ignore = check_round_trip(input, decode_status, encode_one);
   std::ignore = check_reads_back(input, decode_history_request, encode_one);
   std::ignore = check_reads_back(input, decode_candidate, encode_one);
   const Result<HistoryPage> page = decode_page(input);
@@ -70,7 +70,7 @@ void run(std::string_view input) {
   input.remove_prefix(first.size());
   const auto current =
       check_reads_back(first, decode_deployment, [](const Deployment& one) { return to_entry(one).bytes; });
-  const auto report = check_reads_back(input, decode_report, [](const Report& one) { return encode(one); });
+  const auto report = check_round_trip(input, decode_report, [](const Report& one) { return encode(one); });
   check_calls(input);
   if (!current || current.value().number >= number_max) return;
   Answers answers{{{1, "a"}, std::nullopt}};

@@ -43,7 +43,6 @@ class MadeUpCluster:
 
     def __init__(self, hosts, shards):
         self.began_ms = now_ms()
-        self.version = 2
         self.names = [f"shoal-{number}" for number in range(hosts)]
         self.shards = {name: [] for name in self.names}
         chance = random.Random(1)
@@ -121,8 +120,8 @@ class MadeUpCluster:
                 {"name": "alerts", "topic": "flight-alerts", "emitted": 312.5},
                 {"name": "gusts", "topic": "wind", "emitted": 3},
             ],
-            "cluster_version": self.version,
-            "edges": [dict(zip(("from", "kind", "to", "rate"), edge)) for edge in EDGES if self.version > 1],
+            "cluster_version": 3,
+            "edges": [dict(zip(("from", "kind", "to", "rate"), edge)) for edge in EDGES],
             **{"hosts": hosts, "levels": LEVELS[by], "shards": self.shards.get(host, [])},
         }
 

@@ -239,8 +239,6 @@ class Dashboard(unittest.TestCase):
         expected |= {"aircraft to alerts": "313/s", "aircraft to dead letters": "0.4/s"}
         self.assertEqual(expected | {"airport to airport": "45/s"}, edges)
         self.inspect("cycles")
-        server.cluster.version = 1
-        self.browser.wait_for("shoal cluster raise-version 2")
 
     def test_the_states_of_a_type(self):
         cluster = self.enterContext(FlightsCluster(partitions=6))

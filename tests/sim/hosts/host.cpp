@@ -111,7 +111,6 @@ std::unique_ptr<engine::Lane> Host::make_lane(std::uint32_t index,
   options.on_issue = [this](const engine::PartitionEvent& issue) { on_lane_event(issue); };
   options.lease = milliseconds(500);
   options.checkpoint_bytes = 20'000;
-  if (around_.plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   options.clock.context = &state;
   options.clock.steady = [](void* lane) { return static_cast<LaneState*>(lane)->host->steady_ns(); };
   options.clock.wall = [](void* lane) {

@@ -47,7 +47,6 @@ KafkaProcess::KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::u
   options.journal_of = [](const std::string&) { return std::optional<JournalId>(JournalId{7}); };
   options.writer_of = [number](const std::string&) { return "host " + std::to_string(number); };
   options.record_bytes_max = kafka_record_bytes_max;
-  options.may_have_old_successor = [number] { return number % 2 == 1; };
   options.chunk_bytes = 200;
   options.chunks_out_max = 2;
   options.fetches_max = 1;

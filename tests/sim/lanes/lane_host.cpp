@@ -218,7 +218,6 @@ void LaneWorld::Host::make_lane() {
   if (plan.has_tiny_bounds && plan.bug != LaneBug::ignores_stalled_outputs)
     options.stalled_bytes = tiny_stalled_bytes;
   if (plan.has_tiny_bounds) options.held_bytes_max = 2'000;
-  if (plan.has_fragments) options.turn_limit.cluster_version = [] { return cluster::Version{2}; };
   if (plan.cuts_replays) options.replay_slice = {};
   if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
   if (plan.is_large) shrink_memory(options);

@@ -18,7 +18,6 @@ inline std::shared_ptr<engine::RowBudget> budget_of_ten_rows() {
 inline void shrink_memory(engine::LaneOptions& options) {
   options.stored_id_bytes_max = 1;
   options.light_checkpoint_bytes = 300;
-  options.turn_limit.cluster_version = [] { return cluster::Version{3}; };
 }
 
 // Counts how often runs have relied on the state store. "Resumed" means started at a light checkpoint.

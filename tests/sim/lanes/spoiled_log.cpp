@@ -118,7 +118,8 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   if (options_.bug >= LaneBug::reads_ahead_uncommitted && only_changes_state(body))
     options_.ahead->appended.try_emplace({shard, own.last.value}, bytes_of(header, body));
   spoil_counting(shard, body);
-  if (kind_of(body) == RecordKind::fragment) note_appended(own, {header, body});
+  if (options_.fragmented != nullptr && kind_of(body) == RecordKind::fragment)
+    note_appended(own, {header, body});
   // So the look at the clock comes after it, and is late where the lane stands in between.
   if (options_.bug == LaneBug::leases_after_commit) {
     log_->submit();

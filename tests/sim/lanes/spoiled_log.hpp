@@ -46,7 +46,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
     LaneBug bug = LaneBug::none;
     VoidRecords* void_records = nullptr;
     ReadAheadRecords* ahead = nullptr;
-    FragmentedRecords* fragmented = nullptr;  // null unless the run has fragments
+    FragmentedRecords* fragmented = nullptr;  // null unless the run tears records
     MemoryTopics* topics = nullptr;
     journal::StateStore* states = nullptr;          // of the host's data directory, where it has any
     std::function<void()> at_call;                  // after each append and each commit

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <string>
 
-#include "cluster/version.hpp"
 #include "tests/sim/sharding/sharding_scenarios.hpp"
 
 namespace shoal::sim::shards {
@@ -181,7 +180,6 @@ Outcome a_move_meets_a_hanging_call(std::uint64_t seed, ShardingBug bug) {
 }
 
 Outcome a_type_keeps_crashing_one_host(std::uint64_t seed, ShardingBug bug) {
-  cluster::activate(cluster::this_build().version_max);
   Ward ward(setup_of(3, Journal::shared, seed, bug));
   const std::size_t sick = seed % 3;
   ward.ailments(sick).crashes = true;
@@ -238,7 +236,6 @@ Outcome a_link_stays_broken(std::uint64_t seed, ShardingBug bug) {
 
 // Members of a large cluster ping each other only in turn.
 Outcome a_link_breaks_in_a_large_cluster(std::uint64_t seed, ShardingBug bug) {
-  cluster::activate(cluster::this_build().version_max);
   constexpr std::size_t nodes = 10;
   Ward ward(setup_of(nodes, Journal::shared, seed, bug));
   ward.expect_calm(10'000);

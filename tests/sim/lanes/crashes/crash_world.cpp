@@ -85,6 +85,7 @@ shoal_status CrashWorld::crash() {
   if (!options_.sends_notices) return SHOAL_STATUS_OK;
   engine::CrashView running = engine::running_code(lane_->turn_watch()).value();
   running.process = process_;
+  running.member = board_->member();
   running.unix_ms = now_ns_ / ns_per_ms;
   engine::FieldAppender fields(notice_);
   engine::put_crash(fields, running);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "cluster/version.hpp"
 #include "host/engine/turns/letter.hpp"
 #include "tests/sim/hosts/sections.hpp"
 #include "tests/sim/lanes/event_time/time_host.hpp"
@@ -19,7 +18,7 @@ constexpr std::int64_t stuck_after_ms = 15'000;
 // the transport for everything else, which is only delayed.
 class LossyLink final : public engine::HostLink {
  public:
-  explicit LossyLink(TimeRun& run) : run_(run) { cluster::activate(cluster::this_build().version_max); }
+  explicit LossyLink(TimeRun& run) : run_(run) {}
 
   bool is_open() const override { return true; }
   bool send(std::string_view section) override {

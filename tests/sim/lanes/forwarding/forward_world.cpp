@@ -116,6 +116,7 @@ engine::Lane::Options ForwardWorld::lane_options() {
   if (options_.traces_crashes) options.crashes = &crashes.emplace("host");
   options.progress_warning = std::chrono::seconds(2);
   options.checkpoint_bytes = 1'024;
+  options.turn_limit.bytes_max = log_record_bytes;
   return options;
 }
 

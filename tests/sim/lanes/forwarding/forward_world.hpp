@@ -17,7 +17,7 @@
 namespace shoal::sim::forwarding {
 
 inline constexpr std::uint32_t book_shards = 3;
-inline constexpr std::size_t log_record_bytes = 128 * 1024;
+inline constexpr std::size_t log_record_bytes = 128 * 1024;  // also the limit for a turn
 
 enum class ForwardBug : std::uint8_t {
   none,
@@ -41,7 +41,7 @@ class ForwardWorld final : public HostSuccession {
 
   // A record's value is a note, which may be followed by a space and padding. Some notes are also commands:
   // - "fail" and "refuse" become dead letters, "retry" is retried, and "stash" is stashed while `is_broken`;
-  // - "unstash" unstashes permanently, and "huge" is too large for the log;
+  // - "unstash" unstashes permanently, and "huge" is too large for a turn;
   // - "show" stores the record's fields instead, and emits a record;
   // - "tell" sends the note "told" to entity 1 of "book", directly and through "relay".
   MemoryTopics::PartitionLog& partition(std::int32_t number) { return topics_.partition("in", number); }

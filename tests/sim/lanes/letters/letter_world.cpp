@@ -87,6 +87,8 @@ void LetterWorld::start_host() {
   if (!options_.retains_letters) options.dead_letter_routes.defaults[journal::type_number("book")] = 1;
   options.on_issue = [](const engine::PartitionEvent&) {};
   options.checkpoint_bytes = 2'048;
+  // The largest letters then exceed the limit for a turn. With the other seeds, they are logged in fragments.
+  if (options_.seed % 4 < 2) options.turn_limit.bytes_max = journal_.record_bytes_max;
   make_lane(std::move(options));
   open(book_, options_.seed % 2 == 1 ? engine::Durability::events : engine::Durability::state);
   open(relay_, engine::Durability::none);

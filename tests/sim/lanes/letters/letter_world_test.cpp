@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 
+#include "host/engine/messages/envelope.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 #include "tests/sim/seeds.hpp"
 
@@ -209,7 +210,7 @@ TEST_F(LetterStory, ASkippedLetterStaysPending) {
   EXPECT_THAT(world_.apply(replay, {with("shoal-cut", ""), with("shoal-message", "gone"),
                                     with("shoal-sink", "gone"), with("shoal-entity-type", "gone"),
                                     with("shoal-entity-id", ""), with("shoal-asked-type", "http"),
-                                    with("large", std::string(1'200'000, 'x')), letter}),
+                                    with("large", std::string(engine::records_body_bytes_max, 'x')), letter}),
               ElementsAre(truncated, unknown_message, unknown_message, unknown_type, no_receiver, no_receiver,
                           refused, done));
 }

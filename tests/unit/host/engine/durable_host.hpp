@@ -116,6 +116,7 @@ struct HostOptions {
   AlertSink* alerts = nullptr;  // null: no such sink is configured
   LaneClock clock{};
   std::size_t record_bytes_max = Lane::Options().record_bytes_max;
+  TurnLimit turn_limit{};
 };
 
 inline TypePolicy policy_of(Durability durability) {
@@ -140,6 +141,7 @@ class Host {
     }
     options.lease = host.lease;
     options.record_bytes_max = host.record_bytes_max;
+    options.turn_limit = host.turn_limit;
     options.clock = host.clock;
     options.checkpoint_bytes = host.checkpoint_bytes;
     lane_ = make_lane(std::move(options));

@@ -228,24 +228,29 @@ TEST_P(DurableTest, WhoFailsWhileTheLogIsReadForAnotherIsReadNext) {
   for (const char* id : {"a0", "b0", "c0"}) EXPECT_EQ(host->add(id, 1), sum(6, 2));
 }
 
-TEST_P(DurableTest, ATurnThatNoRecordCanHoldFailsAlone) {
-  const auto host = start();
-  EXPECT_EQ(host->add("a0", 5), sum(5, 1));
-  journal_.record_bytes_max = 16;
-  EXPECT_NE(host->add("a0", 1).find(" a log record"), std::string::npos);
-  journal_.record_bytes_max = journal::record_bytes_max_default;
-  EXPECT_EQ(host->add("a0", 1), sum(6, 2));
+TEST_P(DurableTest, ATurnThatIsTooLargeFailsAlone) {
+  AlertSink alerts;
+  HostOptions options = this->host();
+  options.alerts = &alerts;
+  options.turn_limit.bytes_max = 256 * 1024;
+  Host host(journal_, registry_, options);
+  EXPECT_EQ(host.add("a0", 5), sum(5, 1));
+  EXPECT_THAT(host.add_then("a0", 1, "long alert"), testing::HasSubstr("journal.turn_size_max"));
+  EXPECT_EQ(host.add("a0", 1), sum(6, 2));
+  EXPECT_TRUE(alerts.taken().empty());
 }
 
 // Of durability `state`; events may make a state of any size.
 TEST_P(DurableTest, AStateThatIsTooLargeIsNamedWithItsSizeAndWhatToDo) {
   if (GetParam().takes_events) return;
-  const auto host = start();
+  HostOptions options = this->host();
+  options.turn_limit.bytes_max = 512 * 1024;
+  const auto host = std::make_unique<Host>(journal_, registry_, options);
   host->ask("a0", "fill", "{\"bytes\":10}");
   const std::string refused = host->ask("a0", "fill", "{\"bytes\":600000}");
   EXPECT_THAT(refused,
               testing::MatchesRegex(".*the state of entity a0 of type register has 6000[0-9]+ bytes, which "
-                                    "exceeds .*raise-version 2.*among several entities.*"));
+                                    "exceeds journal.turn_size_max.*among several entities.*"));
   EXPECT_EQ(host->add("a0", 1), sum(1, 2));
 }
 
@@ -409,6 +414,8 @@ TEST_P(DurableTest, WhoComesBackDuringACheckpointIsAppendedBetweenItsTurns) {
 // Of events; as state it is one record of the log.
 TEST_P(DurableTest, AStateThatFitsNoCheckpointIsRetained) {
   const int bytes = GetParam().takes_events ? 700'000 : 500'000;
+  // A snapshot leaves room for one log record below the limit of a fragmented record.
+  journal_.record_bytes_max = journal::joined_record_bytes_max - 600'000;
   HostOptions options = this->host();
   options.checkpoint_bytes = 500;
   {

@@ -79,8 +79,7 @@ TEST_P(EditTest, AFailedCommitIsInDoubt) {
 }
 
 TEST_P(EditTest, AStateThatIsTooLargeChangesNothing) {
-  journal_.record_bytes_max = 64 * 1024;
-  const auto host = start();
+  const auto host = start_with([](HostOptions& options) { options.turn_limit.bytes_max = 32 * 1024; });
   host->add("a0", 5);
   for (const std::size_t bytes : {40'000U, 600'000U})
     EXPECT_EQ(edit(*host, {.id = "a0", .patch = R"({"sum":1,"filling":")" + std::string(bytes, 'x') + "\"}"}),

@@ -38,6 +38,7 @@ class LaneBatchesTest : public testing::Test {
     options.producer = &alerts_;
     options.dead_letters = &shown_letters_;
     options.clock = clock_by_hand(now_ns_);
+    options.turn_limit.bytes_max = 1024 * 1024;
     options.on_issue = [this](const PartitionEvent& issue) { issue_ = issue.reason; };
     options.make_reader = [this](const SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
       return std::unique_ptr<kafka::PartitionReader>(
@@ -320,7 +321,7 @@ TEST_F(LaneBatchesTest, WithoutALogTheLaneKeepsWhatIsNotTaken) {
   EXPECT_THAT(alerts_.taken(), ElementsAre(testing::EndsWith(" y")));
 }
 
-// The log has the first one, the lane the second, which is more than the log can hold.
+// The log has the first one, the lane the second, which exceeds the limit for a turn.
 TEST_F(LaneBatchesTest, ADeadLetterThatIsTooLargeIsCut) {
   dead_letters_ = 1;
   alerts_.mood = AlertSink::Mood::takes;

@@ -209,6 +209,7 @@ LaneOptions LanePartTest::options() {
   made.producer = &producer_;
   made.transactions = &transaction_port_;
   made.dead_letters = &dead_letter_log_;
+  made.turn_limit.bytes_max = 1024 * 1024;
   made.make_reader = [this](const SourcePlan& plan) {
     return (plan.source == SourceIndex{0} ? topic_ : other_topics_[plan.source]).make_consumer();
   };

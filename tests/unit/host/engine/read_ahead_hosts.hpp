@@ -107,7 +107,6 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.lease = std::chrono::milliseconds(20);
     options.checkpoint_bytes = checkpoint_bytes_;
     options.light_checkpoint_bytes = light_checkpoint_bytes_;
-    if (light_checkpoint_bytes_) options.turn_limit.cluster_version = [] { return cluster::Version{3}; };
     options.store_backlog_bytes_max = 1024 * 1024;
     const auto now = [](void* context) {
       auto& test = *static_cast<ReadAheadTest*>(context);

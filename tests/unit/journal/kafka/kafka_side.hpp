@@ -42,7 +42,6 @@ class KafkaSide final : public LogListener {
       foreign.push_back(offset.value);
     };
     options.ends = [this] { return std::exchange(seen_ends, nullptr); };
-    options.may_have_old_successor = [this] { return may_have_old_successor; };
     options.record_bytes_max = 400;
     options.append_bytes_max = 2'000;
     options.chunk_bytes = 300;
@@ -116,7 +115,6 @@ class KafkaSide final : public LogListener {
   std::unique_ptr<KafkaLog> log;
   std::uint32_t partition_count = 1;
   bool gives_back = true;
-  bool may_have_old_successor = false;
   int wakes = 0;
   std::vector<Claimed> claims;
   std::vector<ClaimRefused> refusals;

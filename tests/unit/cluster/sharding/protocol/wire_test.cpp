@@ -5,6 +5,8 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
+
 #include "tests/unit/cluster/sharding/sample_messages.hpp"
 
 namespace shoal::sharding {
@@ -68,6 +70,24 @@ TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
   bytes += "and a part";
   ASSERT_EQ(refusal_of(bytes), "");
   EXPECT_TRUE(decode(bytes).value() == Message{update});
+}
+
+// A host of the previous release sends such offers until it has learned the cluster version.
+TEST(ShardingWireTest, AnOfferMayEndBeforeItsSuspension) {
+  Report report = sample_report();
+  std::string bytes = encode(report);
+  const auto first_difference = [&bytes](const std::string& other) {
+    return static_cast<std::size_t>(std::ranges::mismatch(bytes, other).in1 - bytes.begin());
+  };
+  report.offers.front().is_suspended = true;
+  EXPECT_TRUE(decode(encode(report)).value() == Message{report});
+  const std::size_t flag_at = first_difference(encode(report));
+  report.offers.clear();
+  const std::size_t count_at = first_difference(encode(report));
+  --bytes[count_at + sizeof(std::uint16_t)];  // the size of the one offer
+  bytes.erase(flag_at, 1);
+  ASSERT_EQ(refusal_of(bytes), "");
+  EXPECT_TRUE(decode(bytes).value() == Message{sample_report()});
 }
 
 TEST(ShardingWireTest, NamesWhatIsWrong) {

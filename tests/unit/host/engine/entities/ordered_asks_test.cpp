@@ -274,7 +274,7 @@ TEST_F(OrderedAskPart, AReplyToAnEarlierRunOfTheHostIsDropped) {
 
 TEST_F(OrderedAskPart, ARecordThatIsTooLargeForTheLogIsNamedAsTheCause) {
   open_durable(flow());
-  feed({"order 1" + std::string(600'000, ' ')});
+  feed({"order 1" + std::string(ctx_.options.turn_limit.bytes_max, ' ')});
   records_.run();
   EXPECT_NE(ctx_.turn.error().find("a copy of the turn's Kafka record"), std::string::npos)
       << ctx_.turn.error();

@@ -4,12 +4,15 @@
 
 #include <gtest/gtest.h>
 
+#include "journal/event_time.hpp"
+
 namespace shoal::engine {
 namespace {
 
 class PartitionTimeTest : public testing::Test {
  protected:
   using Reason = DeadLetterReason;
+  using IfLate = journal::Behind::IfLate;
 
   PartitionTimeTest() { start({config::RecordTime::timestamp, 10, 4'000}); }
 
@@ -38,6 +41,7 @@ class PartitionTimeTest : public testing::Test {
     return watermark();
   }
   std::int64_t watermark() const { return time_->watermark().newest_ms(); }
+  journal::Behind behind() const { return journal::Behind(record_.behind); }
 
   PartitionCounters counters_;
   std::optional<PartitionTime> time_;
@@ -46,22 +50,26 @@ class PartitionTimeTest : public testing::Test {
   std::int64_t next_ = 0;
 };
 
-TEST_F(PartitionTimeTest, ARecordBelowItsPartitionsOrItsShardsWatermarkIsLate) {
+TEST_F(PartitionTimeTest, ARecordBelowItsPartitionsOrItsShardsWatermarkIsBehind) {
   EXPECT_EQ(consume(100), Reason::none);
   EXPECT_EQ(consume(90), Reason::none);
-  EXPECT_EQ(consume(89), Reason::late);
+  EXPECT_TRUE(behind().empty());
+  EXPECT_EQ(consume(89), Reason::none);
+  EXPECT_EQ(behind(), journal::Behind::of(89, 90, IfLate::refuse));
   EXPECT_EQ(consume(-1), Reason::no_time);
   EXPECT_EQ(counters_.disorder_max_ms, 11);
   now_.shard_watermark_ms = 500;
-  EXPECT_EQ(consume(499), Reason::late);
+  EXPECT_EQ(consume(499), Reason::none);
+  EXPECT_EQ(behind(), journal::Behind::of(499, 500, IfLate::refuse));
 }
 
-TEST_F(PartitionTimeTest, ALateRecordMayRunUntimed) {
+TEST_F(PartitionTimeTest, ARecordThatIsBehindMayBeAllowedToRunIfLate) {
   start({config::RecordTime::timestamp, 0, {}, config::LateRecords::run});
   consume(100);
-  EXPECT_EQ(record_.timing, SHOAL_TIMING_TIMED);
+  EXPECT_TRUE(behind().empty());
   EXPECT_EQ(consume(99), Reason::none);
-  EXPECT_EQ(record_.timing, SHOAL_TIMING_UNTIMED);
+  EXPECT_EQ(record_.timing, SHOAL_TIMING_TIMED);
+  EXPECT_EQ(behind(), journal::Behind::of(99, 100, IfLate::run));
   EXPECT_EQ(counters_.late, 1U);
 }
 

@@ -68,12 +68,23 @@ TEST_F(SectionTest, AReliableTellKeepsItsEventTime) {
 
 TEST_F(SectionTest, WatermarksKeepTheirFieldsUnlessTheyAreInconsistent) {
   const WatermarkReport report{
-      TypeNumber{UINT32_MAX}, ShardId{9}, {4, no_watermark, INT64_MAX, 7}, false, true};
+      TypeNumber{UINT32_MAX}, ShardId{9}, {4, no_watermark, INT64_MAX, 7}, false, true, 8};
   writer_.add(report);
   read_first();
   EXPECT_EQ(entry_.report, report);
   writer_.add(WatermarkReport{.watermarks = {.input_ms = 5, .output_ms = 6}});
   EXPECT_THAT(read(writer_.bytes()), testing::ElementsAre("taken", testing::HasSubstr("malformed")));
+}
+
+TEST_F(SectionTest, WatermarksWithoutAnAwaitedTimeAwaitAnyAdvance) {
+  const std::size_t size_at = writer_.bytes().size();
+  writer_.add(WatermarkReport{.awaited_ms = 5});
+  std::string bytes(writer_.bytes());
+  bytes.pop_back();
+  --bytes[size_at];
+  auto reader = SectionReader::open(bytes, there_, came_ns);
+  ASSERT_TRUE(reader.value().next(entry_).value());
+  EXPECT_EQ(entry_.report, WatermarkReport{.awaited_ms = awaits_any_advance});
 }
 
 TEST_F(SectionTest, TheLargestAskKeepsItsFieldsAndTheTimeThatIsLeft) {

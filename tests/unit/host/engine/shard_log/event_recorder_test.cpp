@@ -34,7 +34,7 @@ TEST_F(EventRecorderTest, ATurnWithEventsTakesAlongThePositionOfOneWithout) {
 
 TEST_F(EventRecorderTest, ATurnThatIsTooLargeLeavesNothing) {
   begin_turn(0);
-  persist(std::string(4096, 'x'));
+  persist(std::string(turn_bytes_max, 'x'));
   recorded_.change_reminder("a", {"wake", 50, ""});
   EXPECT_EQ(end_turn().status, SHOAL_STATUS_TOO_LARGE);
   EXPECT_EQ(state_.revision, 0U);

@@ -130,6 +130,8 @@ class WithFakeLane : public testing::Test {
 // The fixture adds the parts below a recorder, on an open log that is empty.
 class WithOpenLog : public WithFakeLane {
  protected:
+  static constexpr std::size_t turn_bytes_max = 4096;
+
   WithOpenLog() {
     ownership_.claim();
     ownership_.claimed(claim_at(1), 0);
@@ -145,7 +147,7 @@ class WithOpenLog : public WithFakeLane {
   }
 
   LogOwnership ownership_{LogOwnership::Options{}};
-  LogAppender appender_{&log_, {}, ownership_};
+  LogAppender appender_{&log_, {}, ownership_, nullptr, {.bytes_max = turn_bytes_max}};
   Positions positions_{ownership_};
   PendingEmits emits_{"note", {}, &outputs_};
   ShardTells tells_{{"note", {}, {}, {}}, positions_.logged()};

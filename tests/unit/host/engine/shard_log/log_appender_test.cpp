@@ -23,10 +23,22 @@ TEST_F(LogAppenderTest, CountsNewAndRepeatedBytesApart) {
 TEST_F(LogAppenderTest, ARecordFitsToItsLastByte) {
   const auto snapshot = [this] { return journal::Snapshot{{"a", 1, 0, slot_}, ""}; };
   slot_.resize(1000);
-  slot_.resize(1000 + log_.record_bytes_max() - journal::encoded_bytes(snapshot()));
+  slot_.resize(1000 + turn_bytes_max - journal::encoded_bytes(snapshot()));
   EXPECT_TRUE(appender_.fits(snapshot()));
   slot_ += 'x';
   EXPECT_FALSE(appender_.fits(snapshot()));
+}
+
+TEST_F(LogAppenderTest, ALargeRecordIsWrittenInFragments) {
+  slot_.assign(2 * log_.record_bytes_max(), 'x');
+  appender_.append_repeated(journal::Snapshot{{"a", 1, 0, slot_}, ""});
+  ASSERT_EQ(log_.size(), 3U);
+  journal::RecordJoiner joiner;
+  EXPECT_EQ(joiner.add(log_.at(1)).value(), nullptr);
+  EXPECT_EQ(joiner.add(log_.at(2)).value(), nullptr);
+  const journal::Record* whole = joiner.add(log_.at(3)).value();
+  ASSERT_NE(whole, nullptr);
+  EXPECT_EQ(std::get<journal::Snapshot>(whole->body).state.bytes, slot_);
 }
 
 }  // namespace

@@ -117,7 +117,7 @@ TEST_F(ShardJournalTest, ATellOfATurnWhoseStateCannotBeSavedIsNotLogged) {
                                       .tell = &mark}));
     return journal_.turn_ended(turn_, "a", &slot_, state_);
   };
-  slot_.assign(log_.record_bytes_max(), 'x');
+  slot_.assign(TurnLimit().bytes_max + 1, 'x');
   EXPECT_EQ(tell(0, "failed"), SHOAL_STATUS_TOO_LARGE);
   turn_.roll_back();
   slot_.clear();

@@ -45,9 +45,9 @@ TEST_F(StateRecorderTest, ATurnWithoutCapacityGoesToTheNextRecordWithItsPosition
 
 TEST_F(StateRecorderTest, AFailedTurnLeavesTheStateBeforeIt) {
   set("good");
-  EXPECT_EQ(set(std::string(2049, 'x')), SHOAL_STATUS_TOO_LARGE);
+  EXPECT_EQ(set(std::string(turn_bytes_max + 1, 'x')), SHOAL_STATUS_TOO_LARGE);
   begin_turn(2);
-  emit(std::string(2049, 'x'));
+  emit(std::string(turn_bytes_max + 1, 'x'));
   EXPECT_EQ(recorder_.record(turn_, "a", &slot_, state_).status, SHOAL_STATUS_TOO_LARGE);
   EXPECT_EQ(recorder_.staged_state(state_).value().bytes, "good");
 }

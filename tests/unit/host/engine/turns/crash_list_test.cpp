@@ -6,8 +6,6 @@
 
 #include <cstdint>
 
-#include "cluster/version.hpp"
-
 namespace shoal::engine {
 namespace {
 
@@ -42,7 +40,6 @@ TEST(CrashList, AnOlderCopyDoesNotParkAgain) {
 }
 
 TEST(CrashList, CrashesOfOneMemberSuspendTheTypeOnlyThere) {
-  cluster::activate(2);
   CrashList list;
   for (unsigned minute = 1; minute <= 5; ++minute) list.merge(crash_at_minute(minute));
   EXPECT_EQ(list.suspension(TypeNumber{1}, "f", "host"), Suspension::on_member);

@@ -19,10 +19,10 @@ TEST(EntitySnapshotsPart, ARetainedStateIsLoadedUnlessItsVersionIsNewer) {
   EXPECT_EQ(fake.snapshots.load(entity).value(), 9U);
 }
 
-TEST(EntitySnapshotsPart, AStateTooLargeForARecordKeepsTheWholeLog) {
+TEST(EntitySnapshotsPart, AStateTooLargeForASnapshotKeepsTheWholeLog) {
   FakeLife fake(ShardKind::durable);
   fake.snapshots.append_active(fake.make("a", "x"), EntitySnapshots::Target::log_and_store);
-  fake.snapshots.append_active(fake.make("b", std::string(journal::record_bytes_max_default, 'x')),
+  fake.snapshots.append_active(fake.make("b", std::string(journal::joined_record_bytes_max, 'x')),
                                EntitySnapshots::Target::log_and_store);
   EXPECT_EQ(fake.log.snapshots, Texts{"a=x"});
   EXPECT_TRUE(fake.unrecovered.needs_whole_log());

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cluster/version.hpp"
 #include "host/features/diagnostics/overview/cluster_activity.hpp"
 #include "host/features/diagnostics/overview/report_wire.hpp"
 #include "tests/unit/host/http/large_cluster.hpp"
@@ -72,7 +71,6 @@ TEST_F(OverviewRoutesTest, NamesTheMembersThatDoNotAnswerAndShowsTheRest) {
 }
 
 TEST_F(OverviewRoutesTest, AddsUpTheEdgesOfAllMembers) {
-  cluster::activate(2);
   HostReport report = report_with_shards({});
   report.edges = {{{"a", Edge::Kind::records, "b"}, 0.1}};
   add_member("first", answer_with(report));
@@ -151,11 +149,10 @@ TEST(HistoryMergeTest, AddsUpTheFinishedPeriodsOfTheLastHour) {
 }
 
 TEST(ReportWireTest, RejectsEveryTruncationAndSurvivesEveryChangedByte) {
-  cluster::activate(2);
   HostReport report = report_with_shards({0, 1});
   report.issues = {{"code", "message"}};
   report.event_time = {{{.type = "aircraft", .held_by = WatermarkHold{}}}, {{.source = "flights"}}};
-  // A report of cluster version 1 ends before the number of edges.
+  // A host of the previous release omits the edges until it has learned the cluster version.
   const std::size_t former_end = encode_report(report).size() - sizeof(std::uint16_t);
   report.edges = {{{"aircraft", Edge::Kind::records, "alerts"}, 1}};
   const std::string bytes = encode_report(report);
