@@ -1,42 +1,41 @@
 #include "cluster/version.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 
 namespace shoal::cluster {
 namespace {
 
-constexpr Version supported_version_min = 1;
+constexpr Version supported_version_min = 3;  // the previous release's highest
 constexpr Version supported_version_max = 3;
+
+// The first release of each version from 1 on.
+constexpr std::array first_releases{"0.1.0", "0.2.0", "0.3.0"};
+static_assert(first_releases.size() == supported_version_min);
 
 std::atomic<Version> version_in_effect{supported_version_min};
 
 }  // namespace
 
-Result<void> Build::check(Version version, std::string_view subject) const {
-  if (supports(version)) return success();
-  if (version > version_max) {
-    return error(
-        ErrorCode::bad_config,
-        "{0} needs cluster version {1}, but Shoal {2} supports at most version {3}: install a release "
-        "that supports version {1}",
-        subject, version, release, version_max);
-  }
+Result<void> Build::check_can_open(Version version, std::string_view subject) const {
+  if (version <= version_max) return success();
   return error(ErrorCode::bad_config,
-               "{0} has cluster version {1}, but Shoal {2} needs at least version {3}: first upgrade to a "
-               "release that supports both, and raise the version",
-               subject, version, release, version_min);
+               "{0} needs cluster version {1}, but Shoal {2} supports at most version {3}: install a release "
+               "that supports version {1}",
+               subject, version, release, version_max);
 }
 
 const Build& this_build() {
-  static const Build build{SHOAL_VERSION,
-                           supported_version_min,
-                           supported_version_max,
-                           {{"types.latency", 2},
-                            {"types.dead_letter_overflow", 2},
-                            {"types.erase_by", 3},
-                            {"sources.idle_partitions", 3}}};
+  static const Build build{SHOAL_VERSION, supported_version_min, supported_version_max};
   return build;
+}
+
+std::string releases_between(Version from, Version to) {
+  std::string releases;
+  for (Version version = from; version < to; ++version)
+    releases.append(releases.empty() ? "" : ", then ").append(first_releases.at(version));
+  return releases;
 }
 
 Version active_version() { return version_in_effect; }

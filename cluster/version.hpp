@@ -1,7 +1,8 @@
 #pragma once
-// A cluster version names the set of records, messages and keys that the hosts of a cluster may use. Each
-// build supports a range of versions, of which one is active. host/application/README.md describes how it is
-// raised, and tests/compat/README.md how to add one. [any-thread]
+// A cluster version names the set of records, messages and keys that the hosts of a cluster may use. A build
+// runs at a range of versions, of which one is active, and opens the stored data of every version up to its
+// highest. host/application/README.md describes how the version is raised, and tests/compat/README.md how to
+// add one. [any-thread]
 
 #include <cstdint>
 #include <map>
@@ -15,9 +16,10 @@ namespace shoal::cluster {
 using Version = std::uint32_t;
 
 struct Build {
+  // Whether the build can run while that version is active.
   bool supports(Version version) const { return version_min <= version && version <= version_max; }
-  // Fails with bad_config unless the build supports the version of `subject`, such as "the journal".
-  Result<void> check(Version version, std::string_view subject) const;
+  // Fails with bad_config if `subject`, such as "the journal", has a version that is too new for the build.
+  Result<void> check_can_open(Version version, std::string_view subject) const;
   bool operator==(const Build&) const = default;
 
   std::string release{};  // such as "0.1.0"
@@ -28,6 +30,10 @@ struct Build {
 };
 
 const Build& this_build();
+
+// Names the releases that have introduced the versions after `from`, up to `to`, as in "0.2.0, then 0.3.0".
+// Requires: `to` is at most this build's `version_min`.
+std::string releases_between(Version from, Version to);
 
 // The version that this process may write. It is the build's lowest until the host knows its cluster's.
 Version active_version();

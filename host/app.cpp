@@ -434,6 +434,7 @@ void Host::make_loading() {
   options.revisions = revisions_.get();
   options.shapes = revisions_.get();
   options.known_logs = [this] { return journal_->known_logs(); };
+  options.has_claim = [this] { return !logs_ || logs_->has_claim(); };
   if (memory_) {
     options.admit_revision = std::bind_front(&control::JournalMemory::admit_revision, &*memory_);
     options.stored_version = std::bind_front(&control::JournalMemory::noted_version, &*memory_);

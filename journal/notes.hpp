@@ -17,7 +17,7 @@ using Notes = std::map<std::string, std::int64_t>;
 inline std::string accepted_note(std::string_view cluster) {
   return "accepted-" + hex(crc32c(cluster), 8) + "-";
 }
-// The cluster version of the records, for a journal that has no revision which says so. 0 if it is unknown.
+// The cluster version of the records, if no revision says so or an import has raised it. 0 if it is unknown.
 inline constexpr const char* version_note = "cluster-version";
 
 }  // namespace shoal::journal

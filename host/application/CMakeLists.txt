@@ -3,6 +3,7 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 shoal_library(shoal_application
   SOURCES
     applies.cpp
+    automatic_raise.cpp
     blob_reader.cpp
     calls.cpp
     changes.cpp

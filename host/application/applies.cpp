@@ -110,7 +110,7 @@ void note_ended_trials(const deployment::Deployer& deployer, const Statuses& sta
   outcome.warning.clear();
   for (ApplicationChange& change : outcome.plan.changes) {
     const deployment::Target* target = change.kind == "module" ? target_of(next, change.name) : nullptr;
-    if (target == nullptr || target->is_rollback) continue;
+    if (target == nullptr || target->is_rollback || !target->replaces) continue;
     const deployment::Deployment current = deployer.deployment(change.name);
     if (current.new_file || !deployer.is_on_trial(current) || target->file == current.old_file ||
         target->file == current.former_file)
@@ -175,6 +175,10 @@ void Applies::run(Pending& pending) {
   if (pending.step != Step::commit && (!options_.keeper->is_current() || lacks_own_step)) {
     return retry(pending, error(ErrorCode::unavailable,
                                 "this host has not received the cluster's application yet: see /healthz"));
+  }
+  if (options_.keeper->needs_migration() && !pending.change.cluster_version) {
+    return retry(pending,
+                 error(ErrorCode::unavailable, "the cluster version is being migrated: see `shoal why`"));
   }
   if (pending.step == Step::identify) return identify(pending);
   if (pending.step == Step::draft) return begin_draft(pending);
@@ -254,6 +258,7 @@ void Applies::take_identity(Pending& pending, const Result<Identity>& identity) 
 // Each module's deployment must name the file that runs before a revision replaces it. Otherwise the hosts
 // would return to an earlier file, or take the replacement for a deployment that has been lost.
 Result<void> Applies::check_settled(const Change& change) const {
+  if (options_.keeper->needs_migration()) return success();  // nothing is deployed before the migration
   const deployment::Deployer& deployer = *options_.deployer;
   for (const deployment::Target& target : options_.keeper->newest().targets) {
     const deployment::Deployment current = deployer.deployment(target.module);

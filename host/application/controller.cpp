@@ -63,7 +63,7 @@ void Controller::poll(deployment::Now now) {
   deployer_.poll();
   if (deployer_.is_current() && file_.is_settled()) converge();  // a module's first file brings its types
   if (deployer_.is_current() && peers_.is_coordinator()) record_deployments();
-  if (keeper_.is_current() && peers_.is_coordinator()) finish_raise();
+  raise_.poll(now.steady_ms);
   applies_.poll(now);
   commands_.poll(now.steady_ms);
   if (applied_ == keeper_.head().number || !waits_for().empty()) return;
@@ -71,8 +71,9 @@ void Controller::poll(deployment::Now now) {
   options_.inform(fmt::format("this host runs revision {} of the application", applied_));
 }
 
+// Without targets, no module is loaded and no shard opens.
 void Controller::give_targets() {
-  if (!keeper_.has_synced() || targets_head_ == keeper_.head()) return;
+  if (!keeper_.has_synced() || keeper_.needs_migration() || targets_head_ == keeper_.head()) return;
   targets_head_ = keeper_.head();
   is_wanted_current_ = false;
   const Revision& newest = keeper_.newest();
@@ -136,16 +137,12 @@ void Controller::record_deployments() {
   }
 }
 
-// The host that began the raise may have died, or have given up on a member.
-void Controller::finish_raise() {
-  const Revision& newest = keeper_.newest();
-  if (newest.cluster_version == newest.required_version || !raise_due_ms_ || now_ms_ < *raise_due_ms_) return;
-  raise_due_ms_.reset();
-  applies_.add({.author = automatic_author, .cluster_version = newest.required_version},
-               [this](const Result<Applies::Outcome>&) { raise_due_ms_ = now_ms_ + record_retry_ms; });
-}
-
 std::string Controller::waits_for() const {
+  if (keeper_.is_current() && keeper_.needs_migration()) {
+    return fmt::format("cluster version {} is being migrated to version {}{}{}",
+                       keeper_.newest().cluster_version, keeper_.build().version_min,
+                       raise_.setback().empty() ? "" : ": ", raise_.setback());
+  }
   if (!keeper_.is_current() || !deployer_.is_current())
     return keeper_.setback().empty() ? "the newest revision is being fetched" : keeper_.setback();
   if (!wanted_ || !is_wanted_current_)
@@ -172,6 +169,7 @@ std::string Controller::waits_for() const {
 
 std::optional<Error> Controller::refusal() const {
   if (keeper_.refusal()) return keeper_.refusal();
+  if (raise_.refusal()) return raise_.refusal();
   if (!keeper_.has_synced() && !keeper_.damage().empty())
     return error(ErrorCode::bad_config, keeper_.damage());
   return file_.refusal();

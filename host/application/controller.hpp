@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "host/application/automatic_raise.hpp"
 #include "host/application/host_file.hpp"
 #include "host/application/module_commands.hpp"
 
@@ -23,6 +24,7 @@ class Controller {
     Keeper::Options keeper;
     deployment::Deployer* deployer = nullptr;  // only this class polls it
     std::function<void(const std::string&)> inform;
+    decltype(AutomaticRaise::Options::has_claim) has_claim{};
   };
 
   explicit Controller(Options options);
@@ -61,7 +63,6 @@ class Controller {
   void keep_leaving_modules();
   void converge();
   void record_deployments();
-  void finish_raise();
   MemberStatus status() const;
   void serve_check(std::string_view body, deployment::Answered done) const;
   Result<management::ApplicationOverview> overview(const management::ApplicationQuery& query,
@@ -75,7 +76,7 @@ class Controller {
   Applies applies_{{&peers_, &environment_, &keeper_, &deployer_}};
   ModuleCommands commands_{{&peers_, &environment_, &keeper_, &deployer_}, applies_};
   HostFile file_{{options_.member, &peers_, &environment_, &keeper_, &applies_}};
-  std::optional<std::int64_t> raise_due_ms_ = 0;            // empty while an attempt is in progress
+  AutomaticRaise raise_{{&peers_, &keeper_, &applies_, options_.has_claim}};
   std::optional<Head> targets_head_;                        // of the revision whose targets the deployer has
   std::optional<std::vector<deployment::Target>> leaving_;  // see `leaving_targets`
   std::vector<deployment::Deployment> converged_on_;  // the deployments for which `wanted_` was computed

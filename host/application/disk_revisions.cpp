@@ -54,17 +54,15 @@ Result<DiskRevisions> DiskRevisions::open(fs::path directory) {
                                         revisions.history_ = std::move(history);
                                         return success();
                                       }));
-  if (is_too_new(revisions.history_, cluster::this_build()))
-    SHOAL_TRYV(check_versions(revisions.history_, cluster::this_build(), path.string()));
-  SHOAL_TRYV(process::read_state_file(
-      revisions.directory_ / shapes_file,
-      "modules are compared only with the shapes in the journal, which has none before cluster version 3",
-      [&revisions](std::string_view bytes) -> Result<void> {
-        SHOAL_TRY(content, checked_content(bytes));
-        SHOAL_TRY(shapes, deployment::ShapeCatalog::decode(content));
-        revisions.shapes_ = std::move(shapes);
-        return success();
-      }));
+  SHOAL_TRYV(check_versions(revisions.history_, cluster::this_build(), path.string()));
+  SHOAL_TRYV(process::read_state_file(revisions.directory_ / shapes_file,
+                                      "modules are compared only with the shapes in the journal",
+                                      [&revisions](std::string_view bytes) -> Result<void> {
+                                        SHOAL_TRY(content, checked_content(bytes));
+                                        SHOAL_TRY(shapes, deployment::ShapeCatalog::decode(content));
+                                        revisions.shapes_ = std::move(shapes);
+                                        return success();
+                                      }));
   return revisions;
 }
 

@@ -21,13 +21,12 @@ using deployment::Target;
 using Kind = Document::Kind;
 using Step = Deployment::Step;
 
-deployment::Losses losses_in(const std::vector<std::string>& consents, cluster::Version version) {
+deployment::Losses losses_in(const std::vector<std::string>& consents) {
   deployment::Losses losses;
   for (std::size_t index = 0; index < management::loss_names.size(); ++index)
     losses.bits[index] = std::ranges::count(consents, management::loss_names.at(index)) > 0;
   // That consent concerns only the revision, so no target stores it.
   losses.bits.reset(static_cast<std::size_t>(deployment::Loss::end_trial));
-  if (version < 2) losses.bits.reset(static_cast<std::size_t>(deployment::Loss::stored_data));
   return losses;
 }
 
@@ -53,7 +52,7 @@ class Targets {
   Result<Target> of(const Document::Element& module, const Plan& plan) const {
     const Target* before = target_of(basis_.newest(), module.name);
     const Deployment current = basis_.deployment(module.name);
-    if (before != nullptr && !plan.replaced_modules.contains(module.name)) {
+    if (before != nullptr && !plan.replaced_modules.contains(module.name) && !repairs(module, *before)) {
       const bool is_waiting = change_.only_module == module.name && before->replaces &&
                               before->file != current.old_file && before->file != current.new_file;
       if (!is_waiting || !switching_file(current)) return steered(*before);
@@ -79,11 +78,20 @@ class Targets {
     target.is_rollback = change_.is_rollback || (is_in_progress && target.file == current.old_file);
     target.share = target.is_rollback ? full_share : share_of(module.name).value_or(full_share);
     if (target.share != full_share) target.promotion = change_.promotion;
-    target.allowed = losses_in(change_.consents, next_.cluster_version);
+    target.allowed = losses_in(change_.consents);
     return target;
   }
 
  private:
+  // A module that no member runs is deployed afresh if its path has other contents, or if it is stuck between
+  // two files, even though the document stays the same.
+  bool repairs(const Document::Element& module, const Target& before) const {
+    return change_.care == Change::Care::full && basis_.missing_modules.contains(module.name) &&
+           share_of(module.name) == full_share &&
+           (basis_.deployment(module.name).step != Step::steady ||
+            new_file(module).sha256 != before.file.sha256);
+  }
+
   std::optional<std::uint32_t> share_of(const std::string& module) const {
     const bool is_meant = change_.only_module ? change_.only_module == module : true;
     return is_meant ? change_.share : std::nullopt;
@@ -99,7 +107,7 @@ class Targets {
     }
     if (!share || current.step == Step::steady || current.destination() != target.file) return target;
     Target next = target;
-    next.allowed.bits |= losses_in(change_.consents, next_.cluster_version).bits;
+    next.allowed.bits |= losses_in(change_.consents).bits;
     // A repeated request does not send the promotion back to its first step.
     const bool is_repeated = !change_.promotion.steps.empty() && change_.promotion == target.promotion;
     if (is_repeated && next == target) return target;

@@ -58,7 +58,9 @@ class Keeper {
   std::optional<cluster::Version> first_version() const {
     return options_.stored_version ? options_.stored_version() : std::nullopt;
   }
-  // Set if this build does not support the cluster's version. The host must then exit.
+  // Whether the newest revision's version is too old for this build, which must run nothing until the raise.
+  bool needs_migration() const { return head_.number > 0 && newest().cluster_version < build().version_min; }
+  // Set if the cluster's version is too new for this build. The host must then exit.
   const std::optional<Error>& refusal() const { return refusal_; }
   // Whether the journal's version is known not to exclude this build. Until then, the host must neither join
   // its cluster nor claim a log.

@@ -330,8 +330,7 @@ class Planner {
     add_effect(change, fmt::format("reopens {} shard{}{}, about {} s", running->shards,
                                    running->shards == 1 ? "" : "s",
                                    change.kind == "type" ? "" : " of type " + type, seconds));
-    const bool keeps_parked = is_durable(table_of(from_, type)) && cluster::active_version() >= 3;
-    if (running->has_parked && !keeps_parked)
+    if (running->has_parked && !is_durable(table_of(from_, type)))
       add_effect(
           change,
           fmt::format("unparks any entities that an operator has parked, unless types.{}.parked lists them",

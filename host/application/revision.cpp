@@ -86,9 +86,7 @@ std::vector<std::string> sorted_once(std::vector<std::string> hashes) {
 }  // namespace
 
 Result<void> check_versions(const History& history, const cluster::Build& build, std::string_view subject) {
-  if (history.empty()) return success();
-  SHOAL_TRYV(build.check(history.back().required_version, subject));
-  return build.check(history.back().cluster_version, subject);
+  return history.empty() ? success() : build.check_can_open(history.back().required_version, subject);
 }
 
 bool is_too_new(const History& history, const cluster::Build& build) {

@@ -42,18 +42,18 @@ struct Revision {
   std::map<std::string, std::uint64_t> definitions{};  // see config::Application::definition_of
   std::vector<std::string> consents{};
   std::optional<AcceptedFile> file{};
-  cluster::Version cluster_version = 1;  // the active one
+  cluster::Version cluster_version = cluster::this_build().version_max;  // the active one
   // The cluster version that each host must support. It is ahead of the active one during a raise.
-  cluster::Version required_version = 1;
+  cluster::Version required_version = cluster_version;
 };
 
 // Revisions in ascending order.
 using History = std::vector<Revision>;
 
-// Fails with bad_config unless the build supports the versions of the newest revision, if there is one.
-Result<void> check_versions(const History& history, const cluster::Build& build, std::string_view subject);
 // Whether the newest revision needs a later build.
 bool is_too_new(const History& history, const cluster::Build& build);
+// Fails with bad_config if it does.
+Result<void> check_versions(const History& history, const cluster::Build& build, std::string_view subject);
 
 // If a revision's cluster version is too new for this build, only its number and versions are decoded.
 void revision_fields(cluster::Codec& codec, Revision& revision);

@@ -37,9 +37,6 @@ class RevisionStore {
   virtual void poll() = 0;
 };
 
-// From this cluster version on, the journal has the stored shapes.
-inline constexpr cluster::Version shapes_version = 3;
-
 // ShapeStore keeps an encoded deployment::ShapeCatalog beside the revisions. Callbacks are invoked as above.
 class ShapeStore {
  public:
@@ -50,7 +47,7 @@ class ShapeStore {
   virtual ~ShapeStore() = default;
 
   // Changes the text atomically, and returns the result. Nothing is written unless it differs. Errors:
-  // unavailable if a retry may succeed; bad_config if the store is damaged, or cannot hold shapes yet.
+  // unavailable if a retry may succeed; bad_config if the store is damaged, or has no revision.
   virtual void update_shapes(Edit edit, std::function<void(Result<std::string>)> done) = 0;
 };
 

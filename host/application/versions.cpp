@@ -10,8 +10,7 @@
 namespace shoal::application {
 namespace {
 
-Result<void> check_member(const deployment::Member& member, const Statuses& statuses, const Revision& newest,
-                          cluster::Version version) {
+Result<const MemberStatus*> status_of(const deployment::Member& member, const Statuses& statuses) {
   if (!member.is_reachable) {
     return error(ErrorCode::refused,
                  "member {0} is unreachable: start it, or remove it with `shoal cluster down {0}`",
@@ -21,7 +20,13 @@ Result<void> check_member(const deployment::Member& member, const Statuses& stat
       std::ranges::find(statuses, member.uid, [](const StatusOf& one) { return one.member.uid; });
   if (found == statuses.end() || !found->status)
     return error(ErrorCode::unavailable, "member {} does not answer: see `shoal why`", member.name);
-  const MemberStatus& status = *found->status;
+  return &*found->status;
+}
+
+Result<void> check_member(const deployment::Member& member, const Statuses& statuses, const Revision& newest,
+                          cluster::Version version) {
+  SHOAL_TRY(known, status_of(member, statuses));
+  const MemberStatus& status = *known;
   if (!status.build.supports(version)) {
     return error(ErrorCode::refused,
                  "member {} runs Shoal {}, which supports at most version {}: upgrade it first", member.name,
@@ -75,6 +80,26 @@ Result<Draft> draft_raise(const History& history, const Change& change,
   return Draft{std::move(next), {}};
 }
 
+Result<void> check_migration(const Revision& newest, const cluster::Build& build, const Statuses& statuses) {
+  if (newest.required_version >= build.version_min) return success();
+  Result<void> checked = success();
+  for (const StatusOf& one : statuses) {
+    const Result<const MemberStatus*> status = status_of(one.member, statuses);
+    if (!status) {
+      checked = error(ErrorCode::unavailable, status.error().message);
+    } else if (const cluster::Build& other = status.value()->build; other.supports(newest.required_version)) {
+      return error(
+          ErrorCode::bad_config,
+          "member {} runs Shoal {} at cluster version {}, but this release runs only at version {} or later: "
+          "first upgrade all hosts to {}, and run `shoal cluster raise-version` after each upgrade; or stop "
+          "all hosts, and start them with this release, which migrates the journal",
+          one.member.name, other.release, newest.cluster_version, build.version_min,
+          cluster::releases_between(newest.cluster_version, build.version_min));
+    }
+  }
+  return checked;
+}
+
 Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses,
                             std::optional<cluster::Version> first) {
   if (next.number == 1) {
@@ -82,7 +107,7 @@ Result<void> fit_to_version(Revision& next, const cluster::Build& build, const S
     for (const StatusOf& one : statuses) {
       if (one.status) common = std::clamp(one.status->build.version_max, build.version_min, common);
     }
-    next.cluster_version = next.required_version = first.value_or(common);
+    next.cluster_version = next.required_version = std::max(first.value_or(common), build.version_min);
   }
   constexpr std::array tables{"modules.", "types.", "sources.", "sinks."};
   for (const config::Document::Element& element : next.document.elements) {

@@ -18,8 +18,14 @@ Result<Draft> draft_raise(const History& history, const Change& change,
                           const std::vector<deployment::Member>& members, const Statuses& statuses,
                           std::int64_t unix_ms);
 
-// Gives a cluster's first revision the highest version that this build and the known members support, unless
-// `first` is set. Fails with `refused` if the revision has a key that its version lacks.
+// Checks that the version of `newest` may be raised to the build's lowest without an operator. Errors:
+// bad_config if a member can run at that version, because it would lose its way back; `unavailable` while a
+// member's build is unknown.
+Result<void> check_migration(const Revision& newest, const cluster::Build& build, const Statuses& statuses);
+
+// Gives a cluster's first revision the highest version that this build and the known members support, or else
+// `first`, but at least this build's lowest. Fails with `refused` if the revision has a key that its version
+// lacks.
 Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses,
                             std::optional<cluster::Version> first);
 

@@ -46,8 +46,8 @@ Result<deployment::ShapeCatalog> shapes_in(const std::string& place, const Clien
   SHOAL_TRY(stored, backup::history_in(place, manifest));
   if (!stored.shapes.empty()) return deployment::ShapeCatalog::decode(stored.shapes);
   return error(ErrorCode::refused,
-               "the export {} has no shapes: use one of a cluster with durable types and "
-               "cluster version 3, or --against cluster",
+               "the export {} has no shapes: export again while a cluster with durable types runs, or "
+               "use --against cluster",
                place);
 }
 

@@ -16,8 +16,8 @@ struct OpenJournal {
   std::unique_ptr<journal::JournalReader> reader;
 };
 
-// Returns not_found if the directory does not exist or contains no journal, and bad_config if this build does
-// not support its cluster version. Creates nothing.
+// Returns not_found if the directory does not exist or contains no journal, and bad_config if its cluster
+// version is too new for this build. Creates nothing.
 Result<OpenJournal> open_journal(const std::filesystem::path& directory, const Process& process);
 
 }  // namespace shoal::command

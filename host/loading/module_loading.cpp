@@ -57,7 +57,8 @@ ModuleLoading::ModuleLoading(Options options)
                     std::bind_front(&application::DiskRevisions::save, options_.saved_revisions), log_warning,
                     options_.admit_revision, options_.stored_version},
                    &deployer_,
-                   log_info}) {}
+                   log_info,
+                   options_.has_claim}) {}
 
 // Only a file that a revision names is ever loaded, whatever the coordinator's table says.
 Result<ModuleRuntime::Source> ModuleLoading::source_of(const std::string& module,

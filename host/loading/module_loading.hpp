@@ -40,6 +40,7 @@ class ModuleLoading final : private application::Environment {
     decltype(ShapeGuard::Options::known_logs) known_logs{};
     decltype(application::Keeper::Options::admit_revision) admit_revision{};
     decltype(application::Keeper::Options::stored_version) stored_version{};
+    decltype(application::Controller::Options::has_claim) has_claim{};
     // This function is empty if the host is standalone. The peers must not invoke callbacks after the
     // ModuleLoading is destroyed.
     std::function<deployment::Peers&(deployment::PeerService&)> make_peers = {};

@@ -77,8 +77,8 @@ Result<void> JournalMemory::admit(const Found& found) {
   lock.unlock();
   const auto noted = found.notes.find(journal::version_note);
   const auto version = static_cast<cluster::Version>(noted == found.notes.end() ? 0 : noted->second);
-  if (version > cluster::this_build().version_max)
-    return error(ErrorCode::refused, cluster::this_build().check(version, "the journal").error().message);
+  if (const Result<void> opened = cluster::this_build().check_can_open(version, "the journal"); !opened)
+    return error(ErrorCode::refused, opened.error().message);
   journal::LogMemory expected;
   expected.merge(logs_.encode());
   apply_notes(found.notes, cluster_, expected);

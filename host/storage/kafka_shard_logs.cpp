@@ -7,7 +7,6 @@
 #include <random>
 #include <utility>
 
-#include "cluster/version.hpp"
 #include "host/engine/lane.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/process/data_directory.hpp"
@@ -117,6 +116,8 @@ void KafkaShardLogs::begin_claim() {
   if (claim_) claim_->begin();
 }
 
+bool KafkaShardLogs::has_claim() const { return !claim_ || claim_->is_admitted(); }
+
 Result<void> KafkaShardLogs::check_claim() const {
   const Result<void> checked = claim_ ? claim_->check() : success();
   if (checked) return success();
@@ -138,7 +139,6 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
   options.append_bytes_max = std::min(options.append_bytes_max, budget_.append_bytes());
-  options.may_have_old_successor = [] { return cluster::active_version() < 2; };
   options.memory = memory;
   options.fetches_max = fetches_max(budget_);
   options.chunk_bytes = std::min(options.chunk_bytes, client_.fetch_queue_bytes / 2);

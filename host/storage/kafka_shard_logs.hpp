@@ -36,6 +36,7 @@ class KafkaShardLogs final : public ShardLogs {
   Result<void> give(engine::Lane& lane) override;
   Result<void> start(const config::Config& config) override;
   void begin_claim() override;
+  bool has_claim() const override;
   Result<void> check_claim() const override;
   void release_claim() override;
   void stop() override;

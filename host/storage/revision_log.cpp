@@ -202,8 +202,7 @@ Result<std::string> RevisionLog::update_shapes(const application::ShapeStore::Ed
     if (is_too_new(seen.history, cluster::this_build())) return seen.shapes;
     SHOAL_TRYV(accept(seen, current_keys));
     if (edit(seen.shapes) == seen.shapes) return seen.shapes;
-    if (seen.shapes.empty() &&
-        (seen.history.empty() || seen.history.back().cluster_version < application::shapes_version))
+    if (seen.shapes.empty() && seen.history.empty())
       return error(ErrorCode::bad_config, "the journal lacks the newest revision of the application");
     SHOAL_TRY(stored, claim_to_write(current_keys));
     stored.shapes = edit(stored.shapes);

@@ -36,6 +36,8 @@ class ShardLogs {
   // Lets a standalone host claim a journal that `Journal::open_shard_logs` could not lock. Its shards open
   // their logs only once it holds the claim. Further calls do nothing.
   virtual void begin_claim() {}
+  // Returns false until that claim has been won.
+  virtual bool has_claim() const { return true; }
   // Fails with bad_config if this host must exit, because another one has that claim.
   virtual Result<void> check_claim() const { return success(); }
   // Frees the journal for the next host. Requires: the shards are closed.

@@ -33,12 +33,12 @@ set(programs SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_FORMATS=$<TARGET_FILE:compa
              SHOAL_SHELF_MODULE=$<TARGET_FILE:compat_shelf> SHOAL_METER_MODULE=$<TARGET_FILE:compat_meter>
              SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>
              SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> CC=${CMAKE_C_COMPILER})
-shoal_process_tests(compat SUBJECTS releases TIMEOUT 600 ENVIRONMENT ${programs})
+shoal_process_tests(compat SUBJECTS releases kafka_releases TIMEOUT 600 ENVIRONMENT ${programs})
 shoal_process_tests(compat SUBJECTS upgrade kafka TIMEOUT 1800
   ENVIRONMENT ${programs} SHOAL_NEXT=$<TARGET_FILE:shoal_next>
               SHOAL_NEXT_FORMATS=$<TARGET_FILE:compat_formats_next>)
-set_tests_properties(process_compat_kafka PROPERTIES LABELS kafka DEPENDS kafka.jars
-                     RESOURCE_GROUPS brokers:1)
+set_tests_properties(process_compat_kafka process_compat_kafka_releases PROPERTIES LABELS kafka
+                     DEPENDS kafka.jars RESOURCE_GROUPS brokers:1)
 shoal_full_tier(process_compat_upgrade process_compat_kafka)
 
 shoal_process_tests(compat LONG previous_release TIMEOUT 720 ENVIRONMENT ${programs})

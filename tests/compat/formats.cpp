@@ -1,6 +1,10 @@
-// Usage: compat_formats VERSION. Prints a line "NAME HEX" for a sample of each record and message, as this
-// build writes it while that cluster version is active. Aborts if a sample does not read back.
+// Usage: compat_formats VERSION [NAME HEX]... Prints a line "NAME HEX" for a sample of each record and
+// message, as this build writes it while that cluster version is active. It also decodes those of the given
+// samples that have a decoder here, and prints "decoded NAME" for each. Aborts if a sample does not decode.
 #include <fmt/core.h>
+
+#include <boost/algorithm/hex.hpp>
+#include <map>
 
 #include "cluster/membership/wire.hpp"
 #include "cluster/sharding/protocol/wire.hpp"
@@ -29,6 +33,8 @@
 namespace shoal {
 namespace {
 
+std::map<std::string, std::string, std::less<>> given_samples;
+
 void print(std::string_view name, std::string_view bytes) {
   fmt::print("{} ", name);
   for (const char byte : bytes) fmt::print("{:02x}", static_cast<unsigned char>(byte));
@@ -43,6 +49,10 @@ void sample(std::string_view name, const Value& value, Decode decode, Encode enc
   print(name, bytes);
   const auto decoded = decode(bytes);
   SHOAL_ASSERT(decoded && encode(decoded.value()) == bytes);
+  if (const auto given = given_samples.find(name); given != given_samples.end()) {
+    SHOAL_ASSERT(decode(given->second).has_value());
+    fmt::print("decoded {}\n", name);
+  }
 }
 
 // Once a later version adds a kind, its sample is left out while an earlier version is active.
@@ -107,16 +117,15 @@ void print_records() {
                                 Crashes{"crashes", "trace"},
                                 Producer{"producer", Sequence{300}, Sequence{200}, "journal"},
                                 ChangeTimes{times},
-                                Watermarks{2, 3, 4, 5}};
-  if (cluster::active_version() >= 2) kinds.emplace_back(Fragment{40, "piece"});
-  if (cluster::active_version() >= 3)
-    kinds.insert(kinds.end(),
-                 {LightBegin{60}, LightEnd{Sequence(70)}, Annotation{AnnotationKind::parked, "entity", 80}});
+                                Watermarks{2, 3, 4, 5},
+                                Fragment{40, "piece"},
+                                LightBegin{60},
+                                LightEnd{Sequence(70)},
+                                Annotation{AnnotationKind::parked, "entity", 80}};
   each_kind("record", kinds, read, write_record);
   const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
   effects.sources = newest;
-  if (cluster::active_version() >= 2)
-    sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
+  sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
 }
 
 void print_kafka_message() {
@@ -322,19 +331,13 @@ void print_management() {
   report.types.emplace_back().name = "account";
   report.sinks.emplace_back().name = "out";
   report.shards.emplace_back().shard = 9;
-  if (cluster::active_version() >= 2) {
-    report.sources.back().topics = {"payments"};
-    report.edges = {{{"account", Edge::Kind::records, "out"}, 10}};
-  }
-  if (cluster::active_version() >= 3) {
-    report.types.back().memory_bytes = 11;
-    report.types.back().disk_bytes = 12;
-  }
+  report.sources.back().topics = {"payments"};
+  report.edges = {{{"account", Edge::Kind::records, "out"}, 10}};
+  report.types.back().memory_bytes = 11;
+  report.types.back().disk_bytes = 12;
   sample("overview", report, decode_report, encode_report);
   sample("overview.history", std::vector<PeriodTotals>{{8, report.totals}}, decode_history, encode_history);
 }
-
-journal::Behind behind() { return journal::Behind{cluster::active_version() >= 2 ? 7U : 0U}; }
 
 void print_lanes() {
   using namespace engine;
@@ -349,7 +352,7 @@ void print_lanes() {
                             .tell = &mark,
                             .sender_id = "from",
                             .event_time_ms = 5,
-                            .behind = behind()}));
+                            .behind = journal::Behind{7}}));
   writer.add(envelopes.add({.kind = EnvelopeKind::ask,
                             .only_if_active = true,
                             .receipt = Receipt::processed,
@@ -429,7 +432,7 @@ void print_bodies() {
                           .request_id = "key",
                           .codec = SHOAL_CODEC_JSON,
                           .event_time_ms = 6,
-                          .behind = behind()});
+                          .behind = journal::Behind{7}});
   print("ask", ask);
 }
 
@@ -465,7 +468,9 @@ void print_dead_letters() {
 
 int main(int count, char** arguments) {
   using namespace shoal;
-  SHOAL_ASSERT(count == 2);
+  SHOAL_ASSERT(count % 2 == 0);
+  for (int index = 2; index < count; index += 2)
+    given_samples[arguments[index]] = boost::algorithm::unhex(std::string(arguments[index + 1]));
   cluster::activate(static_cast<cluster::Version>(std::stoul(arguments[1])));
   print_records();
   print_kafka_message();

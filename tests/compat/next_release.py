@@ -23,7 +23,13 @@ HEARTBEAT_END = 'codec.flag("plans", heartbeat.plans_shards);'
 EDITS = {
     "cluster/version.cpp": {
         "supported_version_max = ": "supported_version_max = 1 + ",
-        '{{"types.latency"': '{{"modules.config.preview", supported_version_max}, {"types.latency"',
+        "  return build;": """
+            static const Build next = [] {
+              Build copy = build;
+              copy.new_keys["modules.config.preview"] = supported_version_max;
+              return copy;
+            }();
+            return next;""",
     },
     "cluster/sharding/protocol/wire.cpp": {
         HEARTBEAT_END: HEARTBEAT_END + 'if (codec.since(NEXT_VERSION("field"))) codec.constant("next", 42);',

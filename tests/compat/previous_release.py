@@ -13,12 +13,14 @@ sys.path.insert(0, str(ROOT / "tests" / "kafka"))
 
 import requirements  # noqa: E402
 
-COMMIT = "4c030da1d5e5e9c96ba4bfbe5167f0775107b828"  # 0.2.0
-VERSION = 2  # its highest cluster version
+NAME = "0.3.0"
+COMMIT = "68ad729968b75bf2b5625c534b8243dd88f2f95b"
+VERSION = 3  # its highest cluster version
 SOURCE = ROOT / "build" / f"shoal-{COMMIT[:8]}"
 TREE = SOURCE / "build" / "release"
 PROGRAM = TREE / "shoal"
 MODULES = [TREE / "test-modules/durable.so", TREE / "test-modules/bank.so", TREE / "modules/compat_meter.so"]
+SHELF = TREE / "modules/compat_shelf.so"
 BRIDGE = TREE / "python/shoal/_bridge.abi3.so"
 LAUNCHER = TREE / "launcher"  # runs the program with the release's Python package
 OPTIONS = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0", "-DSHOAL_TESTS=ON"]
@@ -48,7 +50,7 @@ def build():
         if LAUNCHER.exists():
             return
         environment = share_librdkafka()
-        targets = [file.relative_to(TREE) for file in (PROGRAM, BRIDGE, *MODULES)]
+        targets = [file.relative_to(TREE) for file in (PROGRAM, BRIDGE, SHELF, *MODULES)]
         ninja = ["ninja", "-C", TREE, f"-j{len(os.sched_getaffinity(0))}", *targets]
         for command in (["cmake", "--preset", "release", *OPTIONS], ninja):
             subprocess.run(command, cwd=SOURCE, env=environment, check=True)

@@ -16,7 +16,7 @@ from confluent_kafka import TopicPartition
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests" / "process" / "cluster"), str(ROOT / "tests" / "python")]
 
-from cluster_hosts import shoal_host  # noqa: E402
+from cluster_hosts import PATIENT, shoal_host  # noqa: E402
 import environment  # noqa: E402
 import topics  # noqa: E402
 from broker import Broker  # noqa: E402
@@ -37,7 +37,10 @@ APPLICATION = {
     "types.shelf": {"durability": "state", "shards": 1},
 }
 PYTHON = {"modules": [{"path": "drawer.shoal"}], "types.drawer": {"durability": "state", "shards": 1}}
-PYTHON_ARCHIVE = f"python-{os.uname().machine}"  # a packed module has native code
+CANARY = {"modules": [{"path": "plain.so"}], "types.plain": APPLICATION["types.plain"]}
+CANARY_IDS = [str(number) for number in range(16)]
+# A packed module has native code, and so has a journal with an uploaded one.
+PYTHON_ARCHIVE, CANARY_ARCHIVE = (f"{name}-{os.uname().machine}" for name in ("python", "canary"))
 SOURCE = {"name": "readings", "topics": ["readings"], "type": "meter", "message": "reading"}
 TIME = {"time": "timestamp", "lateness": "0s", "idle_after": "never"}
 PIPELINE = {
@@ -65,31 +68,62 @@ def version_of(release):
     return (release / "cluster_version").read_text(encoding="ascii").strip()
 
 
-def supported_releases():
-    """The folders of the releases whose data this build must read."""
-    releases = [one for one in sorted(FOLDER.iterdir()) if int(version_of(one)) >= int(VERSION_MIN)]
-    assert releases, "no release has samples"
-    return releases
+def releases():
+    """The folder of each release in the changelog, oldest first."""
+    changelog = (ROOT / "CHANGELOG.md").read_text("utf-8")
+    return [FOLDER / name for name in reversed(re.findall(r"(?m)^## (\d+\.\d+\.0), ", changelog))]
 
 
-def build_module(release, folder):
-    command = [os.environ["CC"], "-shared", "-fPIC", "-I", release, release / "plain_module.c"]
+def check_every_release(case, check):
+    """Calls `check` with each release's folder, and fails unless it has passed for all folders."""
+    passed = []
+    for release in releases():
+        with case.subTest(release=release.name):
+            check(release)
+            passed.append(release)
+    case.assertCountEqual(list(FOLDER.iterdir()), passed)
+
+
+def is_recent(release):
+    """Whether this build must run beside the release, and load its modules."""
+    return int(version_of(release)) >= int(VERSION_MIN)
+
+
+def version_after_migration(release):
+    return max(int(version_of(release)), int(VERSION_MIN))
+
+
+def build_module(folder, release=None, options=()):
+    """Compiles the C module against the headers of that release, or else the current ones."""
+    source = (release or ROOT / "tests/abi") / "plain_module.c"
+    command = [os.environ["CC"], "-shared", "-fPIC", *options, "-I", release or ROOT / "sdk/include", source]
     subprocess.run([*command, "-o", folder / "plain.so"], check=True)
 
 
 class SampleHost(shoal_host.Host):
-    """A standalone host with the release's module. Without an application, it runs the stored one."""
+    """A standalone host with current builds of the modules. Without an application, it runs the stored
+    one."""
 
-    def __init__(self, release, application=None, broker=None):
-        tables = {"journal": {"mode": "on", "directory": "journal"}}
+    def __init__(self, application=None, broker=None, **journal):
+        tables = {"journal": {"mode": "on", "directory": "journal", **journal}}
         if broker:
-            tables = {"journal": {"mode": "on", "log": "kafka"}}
+            tables = {"journal": {"mode": "on", "log": "kafka", **journal}}
             tables["kafka"] = {"bootstrap_servers": broker.bootstrap}
         super().__init__({**tables, **(application or {})}, module_directories=["."])
         self.broker = broker
         for name in ("durable", "shelf", "meter"):
             shutil.copy(os.environ[f"SHOAL_{name.upper()}_MODULE"], self.folder / f"{name}.so")
-        build_module(release, self.folder)
+        build_module(self.folder)
+
+    def join(self, port, seed_port):
+        """Makes the host a member of a cluster, in which nobody is downed."""
+        cluster = {"bind": f"127.0.0.1:{port}", "seeds": [f"127.0.0.1:{seed_port}"], **PATIENT}
+        file = self.folder / "shoal.toml"
+        text = file.read_text("utf-8").replace('name = "test"', f'name = "host-{port}"')
+        file.write_text(text + shoal_host.toml({"cluster": {**cluster, "seed_timeout": "500ms"}}), "utf-8")
+
+    def cluster_version(self):
+        return json.loads(self.get("/v1/application")[1])["cluster_version"]
 
     def journal(self, *words):
         code, text = self.run_with_configuration("journal", *map(str, words))
@@ -128,9 +162,13 @@ class SampleHost(shoal_host.Host):
             self.wait_letters("meter", 1)
         assert self.stop() == 0
 
-    def check(self):
-        """The host has what `fill` wrote, and can continue from there."""
-        self.start_ready()
+    def check(self, release=None, has_meter=False):
+        self.start_ready().check_running(release, has_meter)
+
+    def check_running(self, release=None, has_meter=False):
+        """The host has what `fill` wrote in that release or in this build, and can continue from there."""
+        version = self.cluster_version()
+        assert version == (version_after_migration(release) if release else int(VERSION)), version
         assert (self.add("first"), self.add("third")) == ({1}, {3})
         answer = self.ask("plain", "one", "get", "0")
         assert answer == (200, "42"), answer
@@ -138,7 +176,7 @@ class SampleHost(shoal_host.Host):
         code, *text = self.shoal("dead-letters", "replay", "--type", "shelf", "--yes")
         assert code == 0, text
         self.wait_notes("shelf", [*ROWS, "reminded", "replied", "replayed"])
-        if self.broker:
+        if has_meter:
             self.send("meter", "open")
             # Only the stored watermark makes the first of these late.
             produce_readings(self.broker, [(0, 8, "L8"), (0, 99, "tick"), (1, 99, "tick")])
@@ -200,24 +238,39 @@ def dump_topics(broker):
     return dump
 
 
+def write_canary(release):
+    """Stops a host in the middle of a canary, with both builds of the module uploaded."""
+    with SampleHost() as host:
+        host.start_ready()
+        for options, share in ((["-O0"], []), (["-O1"], ["--share", "50"])):
+            build_module(host.folder, release, [*options, "-s"])
+            host.apply(CANARY, *share)
+            for key in CANARY_IDS:
+                assert host.ask("plain", key, "add", "21")[0] == 204
+        assert json.loads(host.get("/v1/application")[1])["phase"] == "canary"
+        assert host.stop() == 0
+        pack(release, CANARY_ARCHIVE, host, ["journal", "data"])
+
+
 def write(release):
     shutil.rmtree(release, ignore_errors=True)
     shutil.copytree(ROOT / "sdk/include/shoal/abi", release / "shoal/abi")
     shutil.copy(ROOT / "tests/abi/plain_module.c", release)
     (release / "cluster_version").write_text(VERSION + "\n", encoding="ascii")
     (release / "formats.json").write_text(json.dumps(formats(VERSION), indent=1) + "\n", encoding="ascii")
-    with SampleHost(release, APPLICATION) as host:
+    with SampleHost(APPLICATION) as host:
         host.fill()
         host.journal("export", "--to", host.folder / "export")
         for name in ("journal", "data", "export"):
             pack(release, name, host, [name])
+    write_canary(release)
     environment.activate()
-    with SampleHost(release, PYTHON) as host:
+    with SampleHost(PYTHON) as host:
         environment.pack(FOLDER.with_name("drawer.py"), host.folder)
         host.start_ready().send("drawer", "fill")
         assert host.stop() == 0
         pack(release, PYTHON_ARCHIVE, host, ["drawer.shoal", "journal"])
-    with Broker() as broker, SampleHost(release, PIPELINE, broker) as host:
+    with Broker() as broker, SampleHost(PIPELINE, broker) as host:
         create_readings(broker)
         host.fill()
         (release / "kafka.json.xz").write_bytes(lzma.compress(json.dumps(dump_topics(broker)).encode()))

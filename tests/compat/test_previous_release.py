@@ -1,6 +1,6 @@
 """Goal: a cluster of the previous release upgrades to this build, and loses nothing. Method: three hosts and
 their C++ and Python modules are built from that release's commit. With either journal, they go forward, half
-back and forward again, and raise the version, while clients call them and records flow through a broker."""
+back and forward again, and raise a new version, while clients call them and records flow through a broker."""
 
 import collections
 import concurrent.futures
@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import threading
@@ -16,15 +17,17 @@ import unittest
 import previous_release
 from upgrade_case import UpgradeCase  # puts the following on the path
 import requirements
+import samples
 import topics
 import traffic
-from broker import Broker
+from broker import Broker, free_ports
 from callers import Callers
 from cluster_hosts import shoal_host
-from samples import environment
+from samples import SampleHost, environment
 
 OLD, NEW = str(previous_release.LAUNCHER), shoal_host.SHOAL
-NEW_VERSION = str(previous_release.VERSION + 1)
+NEW_VERSION = samples.VERSION
+HAS_NEW_VERSION = int(NEW_VERSION) > previous_release.VERSION
 NEXT_STEP = f"shoal cluster raise-version {NEW_VERSION}"
 # The bank and the tally keep their old builds until the version has been raised.
 REBUILT = [shoal_host.DURABLE_MODULE, previous_release.MODULES[1], os.environ["SHOAL_METER_MODULE"]]
@@ -155,10 +158,10 @@ class FromPreviousRelease(UpgradeCase):
             self.clients.run_on(shards.running)
             self.advance_event_time()
             self.roll(NEW, a, b, c)
-            self.assertIn(NEXT_STEP, a.shoal("why")[1])
-            self.assertIn("has no shapes", self.exported_shapes(a)[1])
+            self.assertEqual(HAS_NEW_VERSION, NEXT_STEP in a.shoal("why")[1])
             self.roll(OLD, c, b)
-            self.raise_version(a, says="member b runs Shoal", code=1)
+            if HAS_NEW_VERSION:
+                self.raise_version(a, says="member b runs Shoal", code=1)
             self.kill(a)  # the old hosts take over its logs
             self.kill(b)
             self.roll(NEW, b, c)
@@ -172,7 +175,8 @@ class FromPreviousRelease(UpgradeCase):
             a.wait(lambda: self.exported_shapes(a)[0] == 0, "the journal has the shapes")
 
             shards.leave(c)
-            self.is_too_old(c, "history")
+            if HAS_NEW_VERSION:
+                self.is_too_old(c, "history")
             c.program = NEW
             shards.join()
             shards.kill_coordinator()
@@ -192,6 +196,47 @@ class FromPreviousRelease(UpgradeCase):
 
     def test_with_the_kafka_log(self):
         self.upgrade({"journal": {"log": "kafka"}})
+
+
+class AtAnOlderVersion(unittest.TestCase):
+    """The previous release runs a journal whose version nobody has raised."""
+
+    def setUp(self):
+        self.release = [release for release in samples.releases() if not samples.is_recent(release)][-1]
+        self.version = int(samples.version_of(self.release))
+
+    def start_old(self, host):
+        host.program = OLD
+        shutil.copy(previous_release.MODULES[0], host.folder / "durable.so")
+        shutil.copy(previous_release.MODULES[2], host.folder / "meter.so")
+        shutil.copy(previous_release.SHELF, host.folder / "shelf.so")
+        samples.build_module(host.folder, samples.FOLDER / previous_release.NAME)
+        self.assertEqual(self.version, host.start_ready().cluster_version())
+
+    def test_a_new_member_exits_until_the_version_is_raised(self):
+        old = self.enterContext(SampleHost())
+        new = self.enterContext(SampleHost(directory=str(old.folder / "journal")))
+        ports = free_ports(2)
+        old.join(ports[0], ports[0])
+        new.join(ports[1], ports[0])
+        samples.unpack(self.release, "journal", old)
+        self.start_old(old)
+        self.assertEqual(78, new.start().process.wait(120), new.log())
+        self.assertIn(f"first upgrade all hosts to {previous_release.NAME}, and run", new.log())
+        self.assertEqual(self.version, old.cluster_version())
+        old.wait(lambda: old.shoal("cluster", "raise-version", samples.VERSION_MIN)[0] == 0, "the raise")
+        new.check(self.release)
+
+    def test_a_second_standalone_host_does_not_migrate_a_journal_in_use(self):
+        broker = self.enterContext(Broker())
+        old, new = (self.enterContext(SampleHost(broker=broker)) for _ in range(2))
+        samples.restore_topics(self.release, broker)
+        self.start_old(old)
+        self.assertEqual(78, new.start().process.wait(120), new.log())
+        self.assertEqual(0, old.stop())
+        self.start_old(old)
+        self.assertEqual(0, old.stop())
+        new.check(self.release, has_meter=True)
 
 
 if __name__ == "__main__":

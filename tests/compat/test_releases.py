@@ -1,9 +1,10 @@
-"""Goal: this build reads what the supported releases wrote, writes the same while their version is active,
-and loads the modules of all releases. Method: the frozen samples in releases/."""
+"""Goal: this build opens what every release has stored. It also loads the previous release's modules, and
+writes that release's formats while its version is active. Method: the frozen samples in releases/."""
 
 import json
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -32,52 +33,132 @@ def struct_sizes_in(include):
         return dict(zip(names, map(int, subprocess.check_output(f"{folder}/sizes").split())))
 
 
-# Calls between members that are no longer made or answered. docs/operations/compatibility.md has the effect.
-RETIRED = {"input-times"}
 # The state store is a cache with a version of its own. A host rebuilds a store of any other version.
 STORE = {"store.version", "store.mark", "store.state"}
+RECENT = [release for release in samples.releases() if samples.is_recent(release)]
 
 
-class Releases(unittest.TestCase):
-    def hosts_with(self, *archives):
-        for release in samples.supported_releases():
-            host = self.enterContext(SampleHost(release))
-            for archive in archives:
+class StoredData(unittest.TestCase):
+    def check_every_release(self, check, archives, application=None):
+        """Calls `check` with each release, and a host whose folder has those archives of it."""
+
+        def check_with_host(release):
+            with SampleHost(application) as host:
+                for archive in archives:
+                    samples.unpack(release, archive, host)
+                check(release, host)
+
+        samples.check_every_release(self, check_with_host)
+
+    def test_a_host_continues_with_its_data_directory(self):
+        self.check_every_release(lambda release, host: host.check(release), ["journal", "data"])
+
+    def test_a_journal_is_replayed_by_a_host_that_has_the_application_in_its_file(self):
+        self.check_every_release(lambda release, host: host.check(release), ["journal"], samples.APPLICATION)
+
+    def test_the_journal_commands_work_before_the_migration(self):
+        def check(release, host):
+            for command in ("verify", "compact"):
+                subprocess.run([host.program, "journal", command, host.folder / "journal"], check=True)
+            host.journal("export", "--to", host.folder / "export")
+            with SampleHost() as restored:
+                restored.journal("import", "--from", host.folder / "export")
+                restored.check(release)
+            host.check(release)
+
+        self.check_every_release(check, ["journal"])
+
+    def test_an_export_is_imported(self):
+        def check(release, host):
+            host.journal("import", "--from", host.folder / "export")
+            host.check(release)
+
+        self.check_every_release(check, ["export"])
+
+    def test_an_export_is_imported_without_its_application(self):
+        def check(release, host):
+            host.journal("import", "--from", host.folder / "export", "--without-application")
+            host.check(release)
+
+        self.check_every_release(check, ["export"], samples.APPLICATION)
+
+    def test_every_record_and_message_is_decoded(self):
+        def check(release):
+            frozen = json.loads((release / "formats.json").read_bytes())
+            words = [word for sample in frozen.items() for word in sample]
+            command = [os.environ["SHOAL_FORMATS"], samples.VERSION, *words]
+            decoded = subprocess.check_output(command, text=True)
+            for name in ("record.0", "revision", "manifest", "status", "deployment.report"):
+                self.assertIn(f"decoded {name}\n", decoded)
+
+        samples.check_every_release(self, check)
+
+
+class StoredModules(unittest.TestCase):
+    def hosts_with(self, archive):
+        """Starts a host on that archive of each release that has one, and yields both."""
+        releases = [release for release in samples.releases() if (release / f"{archive}.tar.xz").exists()]
+        if not releases:
+            self.skipTest("no release was made on this architecture")
+        for release in releases:
+            with SampleHost() as host:
                 samples.unpack(release, archive, host)
-            yield host
+                yield release, host
 
+    def wait_for_advice(self, host, advice):
+        host.wait(lambda: advice in host.shoal("why")[1], f"`shoal why` says '{advice}'", every=0.2)
+        self.assertEqual(503, host.get("/healthz")[0])
+        self.assertNotIn("upgrade Shoal", host.shoal("why")[1])
+
+    def test_a_python_module_continues_or_is_packed_again(self):
+        samples.environment.activate()
+        for release, host in self.hosts_with(samples.PYTHON_ARCHIVE):
+            host.start()
+            if not samples.is_recent(release):
+                self.wait_for_advice(host, "shoal pack")
+                samples.environment.pack(samples.FOLDER.with_name("drawer.py"), host.folder)
+                host.apply(samples.PYTHON)
+            host.wait_ready().send("drawer", "open")
+            host.wait_notes("drawer", ["queued", "mapped", "reminded"])
+
+    def rebuild_during_a_canary(self, release, host):
+        host.start()
+        if samples.is_recent(release):
+            host.wait_ready()
+            self.assertEqual(0, host.shoal("module", "rollback", "plain")[0])
+        else:
+            self.wait_for_advice(host, "rebuild")
+        host.apply(samples.CANARY)
+        for _ in range(2):
+            host.wait_ready()
+            for key in samples.CANARY_IDS:
+                self.assertEqual((200, "42"), host.ask("plain", key, "get", "0"))
+            self.assertEqual(0, host.stop())
+            host.start()
+
+    def test_an_uploaded_module_is_rebuilt_during_a_canary(self):
+        for release, host in self.hosts_with(samples.CANARY_ARCHIVE):
+            self.rebuild_during_a_canary(release, host)
+
+    def test_an_uploaded_module_is_rebuilt_without_the_data_directory(self):
+        for release, host in self.hosts_with(samples.CANARY_ARCHIVE):
+            shutil.rmtree(host.folder / "data")
+            self.rebuild_during_a_canary(release, host)
+
+
+class PreviousRelease(unittest.TestCase):
     def test_no_format_changes_without_a_cluster_version(self):
-        for release in samples.supported_releases():
+        self.assertTrue(RECENT)
+        for release in RECENT:
             frozen = json.loads((release / "formats.json").read_bytes())
             written = samples.formats(samples.version_of(release))
-            exempt = RETIRED if frozen["store.version"] == written["store.version"] else RETIRED | STORE
+            exempt = set() if frozen["store.version"] == written["store.version"] else STORE
             changed = sorted({name for name, _ in frozen.items() ^ written.items()} - exempt)
             self.assertEqual([], changed, f"these differ from {release.name}: see tests/compat/README.md")
 
-    def test_a_host_continues_with_its_data_directory(self):
-        for host in self.hosts_with("journal", "data"):
-            host.check()
-
-    def test_a_journal_is_replayed(self):
-        for host in self.hosts_with("journal"):
-            host.check()
-
-    def test_an_export_is_imported(self):
-        for host in self.hosts_with("export"):
-            host.journal("import", "--from", host.folder / "export")
-            host.check()
-
-    def test_an_import_without_the_application_keeps_the_cluster_version(self):
-        for release in samples.supported_releases():
-            with SampleHost(release, samples.APPLICATION) as host:
-                samples.unpack(release, "export", host)
-                host.journal("import", "--from", host.folder / "export", "--without-application")
-                application = json.loads(host.start_ready().get("/v1/application")[1])
-                self.assertEqual(int(samples.version_of(release)), application["cluster_version"])
-
     def test_the_abi_does_not_change_without_a_revision(self):
         revision, headers = abi_in(samples.ROOT / "sdk/include")
-        for release in samples.FOLDER.iterdir():
+        for release in RECENT:
             frozen_revision, frozen = abi_in(release)
             if frozen_revision == revision:
                 changed = sorted({name for name, _ in frozen ^ headers})
@@ -85,26 +166,16 @@ class Releases(unittest.TestCase):
 
     def test_the_abi_page_has_the_minimum_size_of_each_struct(self):
         current = struct_sizes_in(samples.ROOT / "sdk/include")
-        released = [struct_sizes_in(release) for release in samples.FOLDER.iterdir()]
+        released = [struct_sizes_in(release) for release in RECENT]
         least = {name: min(sizes.get(name, size) for sizes in released) for name, size in current.items()}
         stated = re.findall(r"`(shoal_\w+)` (\d+)", (samples.ROOT / "sdk/ABI.md").read_text("utf-8"))
         self.assertEqual(least, {name: int(size) for name, size in stated})
 
-    def test_the_module_of_every_release_runs(self):
-        for release in samples.FOLDER.iterdir():
-            with SampleHost(release, samples.APPLICATION) as host:
+    def test_its_module_runs(self):
+        for release in RECENT:
+            with SampleHost(samples.APPLICATION) as host:
+                samples.build_module(host.folder, release)
                 host.fill()
-
-    def test_a_packed_python_module_continues_with_its_journal(self):
-        archives = list(samples.FOLDER.glob(f"*/{samples.PYTHON_ARCHIVE}.tar.xz"))
-        if not archives:
-            self.skipTest("no release was made on this architecture")
-        samples.environment.activate()
-        for archive in archives:
-            with SampleHost(archive.parent) as host:
-                samples.unpack(archive.parent, samples.PYTHON_ARCHIVE, host)
-                host.start_ready().send("drawer", "open")
-                host.wait_notes("drawer", ["queued", "mapped", "reminded"])
 
 
 if __name__ == "__main__":

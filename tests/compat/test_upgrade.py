@@ -1,6 +1,8 @@
 """Goal: Shoal upgrades host by host, and can go back until the version is raised. Method: real hosts change
 between this build and the one of next_release.py, as docs/operations/upgrades.md describes."""
 
+import contextlib
+import json
 import os
 import shutil
 import subprocess
@@ -10,6 +12,7 @@ from unittest import mock
 
 import samples
 import traffic  # samples has put it on the path
+from broker import free_ports
 from callers import Callers
 from cluster_hosts import SECONDS, Cluster, shoal_host
 from samples import APPLICATION, RELEASE, VERSION, SampleHost
@@ -106,9 +109,50 @@ class OfCluster(NextReleaseCase):
         self.is_too_old(b, "the cluster")
 
 
+class Migration(unittest.TestCase):
+    def migrate_with_a_crash(self, release, count):
+        """Starts that many hosts on the release's journal. The coordinator dies after the first revision."""
+        with contextlib.ExitStack() as stack:
+            first = stack.enter_context(SampleHost())
+            journal = str(first.folder / "journal")
+            others = [stack.enter_context(SampleHost(directory=journal)) for _ in range(count - 1)]
+            hosts, ports = [first, *others], free_ports(count)
+            samples.unpack(release, "journal", first)
+            trigger = first.folder / "crash"
+            trigger.touch()
+            with mock.patch.dict(os.environ, SHOAL_TEST_CRASH=str(trigger)):
+                for host, port in zip(hosts, ports, strict=True):
+                    if others:
+                        host.join(port, ports[0])
+                    host.program = NEXT
+                    host.start()
+            self.assertEqual(1, first.process.wait(SECONDS), first.log())
+            self.assertFalse(trigger.exists())
+            for host in hosts:
+                host.kill()
+                host.program = OLD
+            for host in others:
+                host.start()
+            first.start_ready(SECONDS)
+            for host in others:
+                host.wait_ready(SECONDS)
+            history = json.loads(first.get("/v1/application/history")[1])["revisions"]
+            notes = [f"cluster version {samples.VERSION_MIN} is {step}" for step in ("active", "required")]
+            self.assertEqual(notes, [revision["note"] for revision in history[:-1]])
+            hosts[-1].check_running(release)
+
+    def test_the_next_start_completes_a_migration_that_has_crashed(self):
+        old = [release for release in samples.releases() if not samples.is_recent(release)]
+        self.assertTrue(old)
+        for release in old:
+            for count in (1, 3):
+                with self.subTest(release=release.name, hosts=count):
+                    self.migrate_with_a_crash(release, count)
+
+
 class Standalone(NextReleaseCase):
     def host(self):
-        return self.enterContext(SampleHost(samples.supported_releases()[-1], APPLICATION))
+        return self.enterContext(SampleHost(APPLICATION))
 
     def upgraded_host(self):
         host = self.host()

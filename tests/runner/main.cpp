@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "cluster/version.hpp"
+
 namespace {
 
 constexpr int exit_skipped = 77;
@@ -39,6 +41,7 @@ class FilterEraser : public testing::EmptyTestEventListener {
 
 int main(int count, char** arguments) {
   testing::InitGoogleMock(&count, arguments);
+  shoal::cluster::activate(shoal::cluster::this_build().version_max);  // as in a new cluster
   const char* source = std::getenv("SHOAL_TEST_SOURCE");
   if (source == nullptr) return RUN_ALL_TESTS();
   testing::UnitTest& all = *testing::UnitTest::GetInstance();

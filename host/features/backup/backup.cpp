@@ -93,8 +93,10 @@ Result<void> write_journal(control::Journal& journal, const config::Config& conf
   control::LogWait progress(control::backup_log_timeout_ms);
   SHOAL_TRY(log, journal.begin_import(plan, progress.waker()));
   SHOAL_TRYV(control::accept_loss(journal, config.cluster, ""));
-  if (options.omits_application)
-    SHOAL_TRYV(journal.write_note(journal::version_note, manifest.cluster_version));
+  // The records have at least this build's lowest version, which an older history gets when a host starts.
+  const cluster::Version version = std::max(manifest.cluster_version, cluster::this_build().version_min);
+  if (options.omits_application || version != manifest.cluster_version)
+    SHOAL_TRYV(journal.write_note(journal::version_note, version));
   return fill_logs(*log, manifest, write, seeks,
                    [&progress](std::uint64_t done) { return progress.wait(done); });
 }

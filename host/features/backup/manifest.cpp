@@ -173,8 +173,8 @@ Result<Manifest> decode_manifest(std::string_view bytes) {
       !bytes.starts_with(manifest_magic))
     return error(ErrorCode::refused, "it is not the manifest of an export");
   const auto version = journal::load<cluster::Version>(bytes.data() + manifest_version_at);
-  if (const Result<void> supported = cluster::this_build().check(version, "it"); !supported)
-    return error(ErrorCode::refused, supported.error().message);
+  if (const Result<void> opened = cluster::this_build().check_can_open(version, "it"); !opened)
+    return error(ErrorCode::refused, opened.error().message);
   const std::string_view fields = bytes.substr(manifest_fields_at);
   if (journal::load<std::uint32_t>(bytes.data() + manifest_crc_at) != manifest_checksum(fields, version))
     return error(ErrorCode::refused, "its checksum does not match");
@@ -189,7 +189,7 @@ Result<Manifest> decode_manifest(std::string_view bytes) {
     manifest.revision = ExportedRevision{reader.number()};
     read_list(reader, manifest.revision->modules, read_module);
   }
-  if (!reader.ok() || !reader.at_end() || !is_consistent(manifest))
+  if (version == 0 || !reader.ok() || !reader.at_end() || !is_consistent(manifest))
     return error(ErrorCode::refused, "its contents are malformed");
   return manifest;
 }

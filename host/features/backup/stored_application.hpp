@@ -23,7 +23,7 @@ Result<application::StoredHistory> history_in(const std::filesystem::path& direc
 Result<void> forget_shapes(control::Journal& journal, const std::string& log,
                            const std::filesystem::path& key_file);
 
-// Returns the journal's cluster version, and fails with bad_config if this build does not support it. It
+// Returns the journal's cluster version, and fails with bad_config if it is too new for this build. It
 // writes nothing, and returns 0 for unreadable revisions, so that a damaged journal can still be inspected
 // and repaired.
 Result<cluster::Version> check_cluster_version(control::ApplicationLogs& logs);

@@ -36,6 +36,7 @@ enum class Bug : std::uint8_t {
   fast_clock,          // a host's steady clock runs at twice the speed
   raise_in_one_step,   // the revision that requires a version also activates it
   blind_join,          // a host joins without having read the journal
+  skipped_migration,   // a host believes that its build runs at the old version
 };
 
 inline constexpr std::uint32_t shard_count = 5;
@@ -44,6 +45,7 @@ inline constexpr std::uint32_t shard_count = 5;
 inline const cluster::Version new_version = cluster::this_build().version_max;
 inline const cluster::Build old_build{"old", new_version - 1, new_version - 1};
 inline const cluster::Build new_build{"new", new_version - 1, new_version};
+inline const cluster::Build later_build{"later", new_version, new_version};  // it migrates the old version
 
 class Host;
 class Oracle;

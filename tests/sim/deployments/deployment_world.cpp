@@ -26,7 +26,8 @@ const Promotion three_steps{{10, 50, full_share}, 3'000};
 
 class World {
  public:
-  World(std::uint64_t seed, Bug bug) : cluster_{cluster::Random(seed), bug, seed % 3 != 0, seed % 5 != 0} {
+  World(std::uint64_t seed, Bug bug)
+      : cluster_{cluster::Random(seed), bug, seed % 3 != 0, seed % 5 != 0}, skips_release_(seed % 4 == 3) {
     cluster_.oracle = &oracle_;
     const std::size_t image = draw(2) == 0 ? add_image(draw(2)) : 0;
     for (Machine& machine : machines_) machine.image = image;
@@ -43,7 +44,7 @@ class World {
     await("the hosts do not converge", [this] { return is_quiet() && (has_converged() || is_excused()); });
     repair();
     release();
-    upgrade();
+    skips_release_ ? migrate() : upgrade();
     restart();
     return oracle_.outcome;
   }
@@ -458,6 +459,26 @@ class World {
     oracle_.outcome.raises += is_sound() && keeper().newest().cluster_version == new_version ? 1U : 0U;
   }
 
+  // Hosts restart with a build that cannot run at the cluster's version, at first beside the old ones. Nobody
+  // raises the version.
+  void migrate() {
+    cluster_.has_faults = true;
+    for (int count = 1; count < upgrade_ticks && is_sound(); ++count) {
+      if (Machine& machine = any_machine(); draw(12) == 0) install_later_build(machine);
+      inject_fault(any_machine());
+      tick();
+    }
+    for (Machine& machine : machines_) install_later_build(machine);
+    end_faults();
+    await("a migration does not end",
+          [&] { return is_quiet() && has_converged() && keeper().newest().cluster_version == new_version; });
+    oracle_.outcome.migrations += is_sound() ? 1U : 0U;
+  }
+
+  void install_later_build(Machine& machine) {
+    if (std::exchange(machine.build, &later_build) != &later_build) kill(machine);
+  }
+
   // All hosts stop, and lose as much as the application must survive.
   void restart() {
     if (!is_sound()) return;
@@ -484,6 +505,7 @@ class World {
   }
 
   Cluster cluster_;
+  const bool skips_release_;
   Oracle oracle_{cluster_};
   std::array<Machine, 3> machines_{{{"a"}, {"b"}, {"c"}}};
   Sample sample_;  // the last one that was applied

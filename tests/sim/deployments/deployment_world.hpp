@@ -1,7 +1,7 @@
 #pragma once
 // The deployments' world: three hosts whose operators change the application at random, during faults.
-// README.md describes a run. The seed also decides whether the cluster has a journal, and whether its modules
-// are uploaded.
+// README.md describes a run. The seed also decides whether the cluster has a journal, whether its modules
+// are uploaded, and whether its upgrade skips a release.
 
 #include <cstdint>
 #include <string>
@@ -21,6 +21,7 @@ struct Outcome {
   std::uint64_t failed_trials = 0;
   std::uint64_t promotions = 0;
   std::uint64_t raises = 0;
+  std::uint64_t migrations = 0;
 };
 
 Outcome run_world(std::uint64_t seed, Bug bug = Bug::none);

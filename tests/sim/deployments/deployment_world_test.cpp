@@ -27,6 +27,7 @@ TEST(DeploymentWorld, KeepsItsPromises) {
     total.failed_trials += outcome.failed_trials;
     total.promotions += outcome.promotions;
     total.raises += outcome.raises;
+    total.migrations += outcome.migrations;
   }
   EXPECT_GT(total.revisions, 5 * seeds);
   EXPECT_GT(total.applied_files, seeds / 4);
@@ -36,6 +37,7 @@ TEST(DeploymentWorld, KeepsItsPromises) {
   EXPECT_GT(total.crash_rollbacks, seeds / 10);
   EXPECT_GT(total.failed_trials, seeds / 10);
   EXPECT_GT(total.raises, seeds / 4);
+  EXPECT_GT(total.migrations, seeds / 10);
   EXPECT_GT(total.promotions, seeds / 10);
 }
 
@@ -128,6 +130,10 @@ TEST(DeploymentWorld, CatchesAStepThatIsCutShort) { expect_caught(Bug::fast_cloc
 
 TEST(DeploymentWorld, CatchesAVersionThatIsRaisedInOneStep) {
   expect_caught(Bug::raise_in_one_step, "a version is active beside a host that cannot read it", 22);
+}
+
+TEST(DeploymentWorld, CatchesAHostThatSkipsTheMigration) {
+  expect_caught(Bug::skipped_migration, "a host runs before the migration", 3);
 }
 
 TEST(DeploymentWorld, CatchesAnOldBuildThatJoins) {

@@ -39,10 +39,11 @@ Host::Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& i
                    ignore_line,
                    {},
                    {},
-                   build,
+                   cluster.bug == Bug::skipped_migration && build == later_build ? new_build : build,
                    [this](cluster::Version version) { active_version = std::max(active_version, version); }},
                   &deployer,
-                  ignore_line}) {
+                  ignore_line}),
+      version_min(build.version_min) {
   links.later([this] { knows_journal_ = true; });
 }
 

@@ -64,7 +64,8 @@ class Host final : public Environment, public Runtime, public Store {
   Links links;
   Deployer deployer;
   Controller controller;
-  std::vector<Crash> crash_notices;  // from other members; they are kept until they have been dealt with
+  const cluster::Version version_min;  // of its build
+  std::vector<Crash> crash_notices;    // from other members; they are kept until they have been dealt with
 
  private:
   struct Generation {

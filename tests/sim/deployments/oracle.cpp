@@ -185,9 +185,11 @@ void Oracle::excuse_modules(const Host& host) {
 
 void Oracle::on_poll(const Host& host) {
   for (const Host* other : cluster_.members) {
-    require(!other->wanted() || other->controller.keeper().build().supports(host.active_version),
+    require(!other->wanted() || host.active_version <= other->controller.keeper().build().version_max,
             "a version is active beside a host that cannot read it");
   }
+  require(!host.wanted() || host.wanted()->revision == 0 || host.active_version >= host.version_min,
+          "a host runs before the migration");
   if (host.is_open(bank) && host.phase() == HostPhase::serving) return;
   excuse_modules(host);
   const bool is_configured =

@@ -41,12 +41,15 @@ TEST(Codec, LengthsAroundTheLongFormReadBack) {
   }
 }
 
-TEST(Build, ARefusalNamesBothVersions) {
+TEST(Build, OpensEveryOlderVersionAndNamesBothVersionsInARefusal) {
   const Build build{"0.3.0", 2, 3};
-  EXPECT_TRUE(build.check(2, "it") && build.check(3, "it"));
-  EXPECT_THAT(build.check(1, "it").error().message, testing::ContainsRegex("version 1.*at least version 2"));
-  EXPECT_THAT(build.check(4, "it").error().message, testing::ContainsRegex("version 4.*at most version 3"));
+  for (const Version version : {1U, 2U, 3U}) EXPECT_TRUE(build.check_can_open(version, "it"));
+  EXPECT_FALSE(build.supports(1));
+  EXPECT_THAT(build.check_can_open(4, "it").error().message,
+              testing::ContainsRegex("version 4.*at most version 3"));
 }
+
+TEST(Build, TestsRunAtItsNewestVersion) { EXPECT_EQ(active_version(), this_build().version_max); }
 
 }  // namespace
 }  // namespace shoal::cluster

@@ -72,6 +72,7 @@ target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURC
 
 shoal_test(unit_host_drafts LABEL unit
   SOURCES application/draft_test.cpp application/host_file_test.cpp application/lifecycle_test.cpp
+          application/versions_test.cpp
   LINKS shoal_application)
 
 shoal_test(unit_child_process LABEL unit SOURCES process/child_process_test.cpp LINKS shoal_child_process)

@@ -166,7 +166,6 @@ TEST_F(TrialTest, MemoryAndDeathsHoldAPromotionBeforeTheyRollBack) {
     changes(answers, 100);
     return now_.share;
   };
-  cluster::activate(3);
   EXPECT_EQ(share_after({200, 399, 1'000}), 25U);
   EXPECT_EQ(share_after({200, 400, 1'000}), 5U);
   EXPECT_EQ(share_after({200, 900, 1'000}), 0U);
