@@ -4,6 +4,7 @@ import argparse
 import pathlib
 import sys
 
+import dates
 import folders
 import headers
 import layers
@@ -13,7 +14,7 @@ import words
 from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RULES = {rule.__name__: rule.check for rule in (layers, sizes, words, terms, folders)}
+RULES = {rule.__name__: rule.check for rule in (layers, sizes, words, terms, folders, dates)}
 
 
 def main():
@@ -21,7 +22,7 @@ def main():
     parser.add_argument("rule", choices=[*RULES, "headers"])
     parser.add_argument("--build", help="a configured build folder (for headers)")
     arguments = parser.parse_args()
-    tree = Tree.read(ROOT)
+    tree = Tree.read_pages(ROOT) if arguments.rule == "dates" else Tree.read(ROOT)
     if arguments.rule == "headers":
         found = headers.check(tree, ROOT, arguments.build, pathlib.Path(arguments.build) / "headers-alone")
     else:

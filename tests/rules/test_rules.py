@@ -6,6 +6,7 @@ import shutil
 import tempfile
 import unittest
 
+import dates
 import folders
 import headers
 import layers
@@ -35,7 +36,7 @@ for pattern in words.PURE_FILES:
 
 
 def check(tree):
-    checks = (layers.check, sizes.check, words.check, terms.check, folders.check)
+    checks = (layers.check, sizes.check, words.check, terms.check, folders.check, dates.check)
     return [violation for one in checks for violation in one(tree)]
 
 
@@ -246,6 +247,27 @@ class PlantedViolations(unittest.TestCase):
     def test_folders_have_a_readme(self):
         self.assertIn(("readme", "host/sinks"), found({"host/sinks/sink.cpp": "\n"}))
         self.assertNotIn(("readme", "tests/unit/host"), found({"tests/unit/host/a.cpp": "\n"}))
+
+    def test_dated_entries(self):
+        for start in ("- ", "  * ", "1. ", "| ", "|", "- **", "> - ", "## "):
+            self.expect("dated", "host/README.md", f"# host\n{start}2026-11-21: Rows are deleted singly.\n")
+        for heading in ("## Decisions", "# Sharding: design decisions", "# Decisions about the API"):
+            self.expect("dated", "host/README.md", f"{heading}\n")
+        self.expect("dated", "host/engine/decisions.md", "# Reasons\n")
+
+    def test_releases_and_examples_may_have_dates(self):
+        page = "### Decision object\n```yaml\n- 2026-11-21\n```\n| 2013-01-01T10:00:00Z | 3 |\n"
+        page += "- `2013-01-01` is a date.\n- 2013-01-01 10:00 is a time.\n"
+        self.assertEqual(set(), found({"host/README.md": page, "CHANGELOG.md": "## 0.3.0, 2027-01-05\n"}))
+        self.expect("dated", "host/README.md", page + "- 2026-11-21: A choice.\n")
+
+    def test_pages_are_read_everywhere_but_in_builds(self):
+        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        pages = ["CONTRIBUTING.md", "deploy/helm/README.md", "docs/limits.md"]
+        for path in (*pages, "build/site/index.md", "docs/dashboard.png"):
+            (root / path).parent.mkdir(parents=True, exist_ok=True)
+            (root / path).touch()
+        self.assertEqual(pages, list(Tree.read_pages(root).files))
 
 
 class HeadersAlone(unittest.TestCase):

@@ -1,6 +1,7 @@
 """The project's own files as a plain mapping: rules are functions of text, tests plant violations."""
 
 import dataclasses
+import os
 import pathlib
 import re
 
@@ -48,6 +49,12 @@ class Tree:
                 files[path.relative_to(root).as_posix()] = path.read_text(encoding="utf-8")
         return cls(files)
 
+    @classmethod
+    def read_pages(cls, root: pathlib.Path) -> "Tree":
+        """All Markdown files, including those of the manual and of deploy/, which `read` leaves out."""
+        pages = (path for path in project_files(root) if path.endswith(".md"))
+        return cls({path: (root / path).read_text(encoding="utf-8") for path in pages})
+
     def cpp(self):
         return self.ending(*CPP_ENDINGS)
 
@@ -61,6 +68,22 @@ class Tree:
             parts = path.split("/")[:-1]
             found.update("/".join(parts[: depth + 1]) for depth in range(len(parts)))
         return sorted(found)
+
+
+def project_files(root: pathlib.Path) -> list[str]:
+    """The relative paths of all files but build products, hidden folders, corpora and frozen samples."""
+
+    def is_searched(folder: pathlib.Path) -> bool:
+        is_hidden = folder.name.startswith(".") and folder.name not in (".ci", ".github")
+        is_generated = folder.name in ("build", "shoal-data", "__pycache__")
+        return not (is_hidden or is_generated or folder.as_posix() in (CORPUS, FROZEN))
+
+    found = []
+    for parent, folders, files in os.walk(root):
+        relative = pathlib.Path(parent).relative_to(root)
+        folders[:] = [name for name in folders if is_searched(relative / name)]
+        found += [(relative / name).as_posix() for name in files]
+    return sorted(found)
 
 
 def is_text(path):
