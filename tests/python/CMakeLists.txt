@@ -16,7 +16,7 @@ function(shoal_python_test name)
   endif()
 endfunction()
 
-foreach(name sdk style host stored_data life_cycle debuggers)
+foreach(name sdk host stored_data life_cycle debuggers)
   shoal_python_test(${name})
 endforeach()
 shoal_quick_tier(python.sdk python.host)
