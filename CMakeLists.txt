@@ -82,40 +82,65 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 include(deploy/third_party/archives.cmake)
 include(deploy/third_party/librdkafka.cmake)
 
+# shoal_cache_precompiled(TARGET): lets ccache cache a target that makes or uses a precompiled header. Such a
+# header contains absolute paths, so checkouts must not share it: ccache gets no base directory.
+function(shoal_cache_precompiled target)
+  if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache$" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    # In depend mode, a miss does not run the preprocessor.
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR= CCACHE_DEPEND=1
+                 CCACHE_SLOPPINESS=pch_defines,time_macros ${CMAKE_CXX_COMPILER_LAUNCHER})
+    target_compile_options(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-pch-timestamp>")
+  endif()
+endfunction()
+
+# shoal_precompiled_target(NAME HEADER…): the target precompiled_NAME, which precompiles these headers.
+function(shoal_precompiled_target name)
+  file(CONFIGURE OUTPUT empty.cpp CONTENT "")
+  add_library(precompiled_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
+  target_link_libraries(precompiled_${name} PRIVATE shoal_options)
+  target_precompile_headers(precompiled_${name} PRIVATE ${ARGN})
+  shoal_cache_precompiled(precompiled_${name})
+endfunction()
+
 # shoal_precompiled_headers(NAME HEADERS… LINKS…): precompiles these headers and the common libraries. Only
-# unity builds do so; the others reveal a missing #include.
+# unity builds do so; the others reveal a missing #include. Folders with other compiler options set
+# SHOAL_PRECOMPILED_SUFFIX, and precompile their own headers under the same names.
 function(shoal_precompiled_headers name)
   cmake_parse_arguments(ARG "" "" "HEADERS;LINKS" ${ARGN})
   if(NOT CMAKE_UNITY_BUILD)
     return()
   endif()
-  file(CONFIGURE OUTPUT empty.cpp CONTENT "")
-  add_library(precompiled_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
-  target_include_directories(precompiled_${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_include_directories(precompiled_${name} SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
-  target_link_libraries(precompiled_${name} PRIVATE ${ARG_LINKS} shoal_options)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    target_link_libraries(precompiled_${name} PRIVATE spdlog::spdlog)
+    list(APPEND ARG_LINKS spdlog::spdlog)
     list(PREPEND ARG_HEADERS <nlohmann/json.hpp> <spdlog/spdlog.h>)
   endif()
-  target_precompile_headers(precompiled_${name} PRIVATE
+  string(APPEND name "${SHOAL_PRECOMPILED_SUFFIX}")
+  shoal_precompiled_target(${name}
     <algorithm> <array> <atomic> <charconv> <chrono> <condition_variable> <deque> <filesystem> <fstream>
     <functional> <future> <list> <map> <memory> <mutex> <optional> <random> <set> <span> <sstream> <string>
     <thread> <unordered_map> <variant> <vector> <boost/outcome/basic_result.hpp> ${ARG_HEADERS})
+  target_include_directories(precompiled_${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_include_directories(precompiled_${name} SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
+  target_link_libraries(precompiled_${name} PRIVATE ${ARG_LINKS})
 endfunction()
 
 # clang reads only those parts of a precompiled header that a source uses; g++ reads all of it.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  set(SHOAL_LANE_HEADERS HEADERS <host/engine/lane.hpp> <host/engine/group/lane_group.hpp> LINKS shoal_base)
-  shoal_precompiled_headers(libraries)
-  shoal_precompiled_headers(lanes ${SHOAL_LANE_HEADERS})
-endif()
+macro(shoal_precompile_product_headers)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    set(SHOAL_LANE_HEADERS HEADERS <host/engine/lane.hpp> <host/engine/group/lane_group.hpp> LINKS shoal_base)
+    shoal_precompiled_headers(libraries)
+    shoal_precompiled_headers(lanes ${SHOAL_LANE_HEADERS})
+  endif()
+endmacro()
+shoal_precompile_product_headers()
 
 # shoal_precompiled(TARGET NAME): the target uses these precompiled headers, if this build has them.
 function(shoal_precompiled target headers)
+  string(APPEND headers "${SHOAL_PRECOMPILED_SUFFIX}")
   if(TARGET precompiled_${headers})
     target_precompile_headers(${target} REUSE_FROM precompiled_${headers})
     target_compile_options(${target} PRIVATE -fPIC)  # as the headers were compiled
+    shoal_cache_precompiled(${target})
     get_target_property(in_c ${target} SOURCES)
     list(FILTER in_c INCLUDE REGEX "\\.c$")
     set_property(SOURCE ${in_c} PROPERTY SKIP_PRECOMPILE_HEADERS ON)

@@ -1,4 +1,4 @@
-# What every change must pass: ./dev test, ./dev test --gate and ./dev lint, and ASan on a second machine.
+# What every change must pass: .ci/run, and ASan on a second machine.
 name: gate
 on:
   pull_request:

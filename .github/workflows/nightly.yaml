@@ -24,6 +24,14 @@ jobs:
       runner: ${{ matrix.runner }}
       cache: full
 
+  # The tree that newcomers and the edit loop use. The gate tests only the release build.
+  unoptimized:
+    uses: ./.github/workflows/run.yaml
+    with:
+      command: |
+        ./dev test
+        ./dev test '^tests/(unit|kafka-mock)/|^corpus\.'
+
   lint:
     uses: ./.github/workflows/run.yaml
     with:

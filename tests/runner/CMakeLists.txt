@@ -1,5 +1,5 @@
 add_library(test_main STATIC main.cpp)
-target_link_libraries(test_main PUBLIC GTest::gmock PRIVATE shoal_options)
+target_link_libraries(test_main PUBLIC GTest::gmock PRIVATE shoal_codec shoal_options)
 shoal_precompiled(test_main tests)
 
 # shoal_test(NAME LABEL label SOURCES… LINKS…): a GoogleTest program. Each source PATH_test.cpp becomes the
@@ -44,7 +44,7 @@ function(shoal_full_tier)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS full)
 endfunction()
 
-# shoal_quick_tier(TEST…): adds tests of the calling folder to `./dev test`, which has all unit tests anyway.
+# shoal_quick_tier(TEST…): adds tests of the calling folder to `./dev test`.
 function(shoal_quick_tier)
   if(NOT SHOAL_SANITIZER)
     set_property(TEST ${ARGN} APPEND PROPERTY LABELS quick)

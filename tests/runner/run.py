@@ -1,4 +1,4 @@
-"""Builds and runs tests. Without arguments, it runs the quick tier in the unoptimized build."""
+"""Builds and runs tests. Without arguments, it runs the quick tier."""
 
 import argparse
 import contextlib
@@ -43,12 +43,14 @@ def parse():
     add = parser.add_argument
     add("pattern", nargs="?", type=regular_expression, help="matches a test's name, its file, or Suite.Case")
     add("--gate", action="store_true", help="runs what every change must pass, mostly optimized")
+    add("--after-quick", action="store_true", help="omits the tests that ./dev test runs in the same way")
     add("--full", action="store_true", help="runs the gate, slower tests, TSan, fuzzers, g++, Kafka 3.9")
     add("--long", action="store_true", help="runs about ten times the seeds and rounds")
     add("--suite", action="append", choices=suites.SUITES, help="runs this suite instead of a tier")
     add("--repeat", type=int, default=1, metavar="N", help="runs each test N times, or until it fails")
     add("--list", action="store_true", help="prints the tests instead of building and running them")
     add("--plan", action="store_true", help=argparse.SUPPRESS)  # for ./dev: the suites, and their build trees
+    add("--release-is-built", action="store_true", help=argparse.SUPPRESS)  # from ./dev
     return parser.parse_args()
 
 
@@ -79,6 +81,8 @@ class Run:
         tests = selection.tests_of(self.tree)
         self.rotated, self.choice = rotation.choose(pathlib.Path.cwd(), tests) if suite.rotates else ([], "")
         self.tests = [test for test in tests if suite.has(test) or test in self.rotated]
+        if arguments.after_quick and suite.name == "release":
+            self.tests = [test for test in self.tests if not suites.is_covered_by_quick_tier(test)]
         if arguments.pattern:
             self.tests, self.environment["GTEST_FILTER"] = selection.matching(self.tests, arguments.pattern)
         self.targets = selection.targets_of(self.tree, self.tests) if self.tests else []
@@ -161,6 +165,8 @@ def execute(runs):
 def main():
     arguments = parse()
     chosen = suites_of(arguments)
+    if arguments.release_is_built:
+        chosen = [suites.in_release_tree(suite) for suite in chosen]
     if arguments.plan:
         print(*(suite.name for suite in chosen))
         return print(*dict.fromkeys(suite.tree for suite in chosen))

@@ -11,7 +11,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # It builds the file `up-to-date`, and a dry run has work to do without that file.
 NINJA = """case "$*" in
-  *" -n "*) [ -e up-to-date ] || echo "[1/1] Linking shoal" ;;
+  *" -n "*) [ -e up-to-date ] && echo "ninja: no work to do." || echo "[1/1] Linking shoal" ;;
   *"release -j"*) touch up-to-date ;;
 esac"""
 
@@ -63,7 +63,16 @@ class Packages(unittest.TestCase):
         quick, gate = self.calls_of("test"), self.calls_of("test", "--gate")
         self.assertRegex(quick, r"(?s)maven.*--preset dev")
         self.assertNotRegex(quick, r"libc\+\+|kcat|xgboost|--preset (release|asan)")
-        self.assertRegex(gate, r"(?s)kcat.*xgboost.*--preset release.*--preset asan.*build/dev build.ninja")
+        self.assertRegex(gate, r"(?s)kcat.*xgboost.*--preset release.*--preset asan")
+        self.assertNotIn("build/dev", gate)
+
+    def test_the_quick_tier_uses_the_release_build_only_while_that_is_up_to_date(self):
+        self.calls_of("build")
+        quick = self.calls_of("test")
+        self.assertRegex(quick, "-DSHOAL_TESTS=ON .*build/release")
+        self.assertNotRegex(quick, "build/dev|--preset dev")
+        (self.folder / "up-to-date").unlink()
+        self.assertIn("--preset dev", self.calls_of("test"))
 
     def test_benchmarks_and_packages_never_use_the_unoptimized_tree(self):
         for task in (("bench", "--help"), ("package",)):

@@ -61,14 +61,29 @@ class Runner(unittest.TestCase):
     def built(self):
         return sorted(f"{file.parent.name} {file.stem}" for file in self.root.glob("build/*/*.built"))
 
-    def test_the_gate_builds_each_test_once(self):
+    def test_the_gate_runs_all_unit_tests_and_sanitizes_those_of_the_core(self):
         for tree in ("release", "asan"):
             self.add("unit", "unit;core", tree=tree)
             self.add("host", "unit", tree=tree)
             self.add("sim", "sim", tree=tree)
         self.add("case", "quick;excerpt", "false")
         self.run_tests(0, "--gate")
-        self.assertEqual(["asan unit", "release sim"], self.built())
+        self.assertEqual(["asan unit", "release host", "release sim", "release unit"], self.built())
+
+    def test_the_gate_samples_the_unit_tests_but_not_the_simulators(self):
+        self.add("unit", "unit", "printenv SHOAL_TEST_SAMPLE")
+        self.add("mock", "kafka-mock", "printenv SHOAL_TEST_SAMPLE")
+        self.add("sim", "sim;quick", "! printenv SHOAL_TEST_SAMPLE")
+        self.assertEqual(["release sim", "unit unit", "unit mock"], self.run_tests(0, "--gate", "--list"))
+        self.run_tests(0, "--gate")
+
+    def test_after_the_quick_tier_the_gate_omits_only_what_would_do_the_same_work(self):
+        for label in ("rules", "sim", "download"):
+            self.add(label, f"{label};quick")
+        self.add("other", "process")
+        rest = ["release sim", "release download", "release other"]
+        self.assertEqual(rest, self.run_tests(0, "--gate", "--after-quick", "--list"))
+        self.assertEqual(["release rules", *rest], self.run_tests(0, "--gate", "--list"))
 
     def test_the_gate_runs_a_part_of_the_full_tests_and_prints_a_command_that_repeats_it(self):
         for number in range(32):
@@ -84,7 +99,7 @@ class Runner(unittest.TestCase):
         self.assertEqual(part, self.run_tests(0, *repeat, "--list"))
 
     def test_only_the_gate_replays_the_corpora_and_fails_if_they_do_not_compile(self):
-        self.add("unit", "unit", tree="dev")
+        self.add("rule", "quick", tree="dev")
         self.add("sim", "sim")
         for tree in ("dev", "release"):
             self.add("csv", "corpus", tree=tree, how="false")
@@ -92,19 +107,25 @@ class Runner(unittest.TestCase):
         (verdict,) = (line for line in self.run_tests(1, "--gate") if "rerun" in line)
         self.assertIn("the build of corpus failed", verdict)
 
-    def test_the_quick_tier_has_the_unit_tests_and_the_marked_ones_with_sampled_counts(self):
-        for name, labels in (("unit", "unit"), ("sim", "sim;quick"), ("case", "quick;excerpt")):
+    def test_the_quick_tier_has_only_the_marked_tests_with_sampled_counts(self):
+        for name, labels in (("rule", "rules;quick"), ("sim", "sim;quick"), ("case", "quick;excerpt")):
             self.add(name, labels, "printenv SHOAL_TEST_SAMPLE", "dev")
-        self.add("slow", "unit;full", "false", "dev")
+        self.add("unit", "unit", "false", "dev")
         self.add("other", "kafka", "false", "dev")
         self.assertRegex("\n".join(self.run_tests(0)), r"the slowest tests: (\w+ \d+ s(, |\n)){3}")
-        self.assertEqual(["dev case", "dev sim", "dev unit"], self.built())
+        self.assertEqual(["dev case", "dev rule", "dev sim"], self.built())
+
+    def test_the_quick_tier_can_use_the_release_tree(self):
+        for tree in ("dev", "release"):
+            self.add("sim", "sim;quick", "printenv SHOAL_TEST_SAMPLE", tree)
+        self.run_tests(0, "--release-is-built")
+        self.assertEqual(["release sim"], self.built())
 
     def test_a_download_runs_during_the_build(self):
         fetched = self.root / "fetched"
         self.add("jars", "quick;download", f"touch {fetched}", "dev")
         wait = f"timeout 60 sh -c 'until test -e {fetched}; do sleep 0.1; done' && touch"
-        self.add("unit", "unit", tree="dev", how=wait)
+        self.add("sim", "quick", tree="dev", how=wait)
         self.run_tests(0)
 
     def test_a_pattern_builds_and_runs_only_its_tests(self):
@@ -132,13 +153,13 @@ class Runner(unittest.TestCase):
         self.assertIn("0% tests passed, 1 tests failed out of 1", rerun)
 
     def test_each_run_appends_the_durations_of_its_builds_and_tests(self):
-        self.add("unit", "unit", tree="dev", how="timeout 0.2 tail -f /dev/null; touch")
+        self.add("sim", "quick", tree="dev", how="timeout 0.2 tail -f /dev/null; touch")
         self.add("bad", "process", "timeout 0.2 tail -f /dev/null")
         self.run_tests(0)
         self.run_tests(1, "--gate")
         lines = (self.root / "build/durations.tsv").read_text(encoding="utf-8").splitlines()
         seconds = {(suite, name): float(value) for _, suite, name, value in map(str.split, lines)}
-        rows = [("quick", "(build)"), ("quick", "unit"), ("release", "(build)"), ("release", "bad")]
+        rows = [("quick", "(build)"), ("quick", "sim"), ("release", "(build)"), ("release", "bad")]
         self.assertEqual(rows, list(seconds))
         self.assertGreaterEqual(min(seconds["quick", "(build)"], seconds["release", "bad"]), 0.2)
 
@@ -151,6 +172,12 @@ class Runner(unittest.TestCase):
         (sanitized,) = (suite for suite in suites.GATE if suite.tree == "asan")
         tests = filter(sanitized.has, selection.tests_of(pathlib.Path(SAMPLE).parent))
         self.assertEqual({"cluster", "journal"}, {test.source.split("/")[2] for test in tests})
+
+    def test_the_gate_has_every_test_of_this_tree_but_the_full_ones_and_the_excerpts(self):
+        plain = [suite for suite in suites.GATE if suite.tree == "release"]
+        for test in selection.tests_of(pathlib.Path(SAMPLE).parent):
+            expected = 0 if test.labels & {"full", "excerpt"} else 1
+            self.assertEqual(expected, sum(suite.has(test) for suite in plain), test.name)
 
     def test_each_corpus_is_replayed(self):
         tests = selection.tests_of(pathlib.Path(SAMPLE).parent)
