@@ -83,7 +83,7 @@ TEST(Usage, EveryCommandHasHelp) {
 TEST(Usage, VersionNamesTheModuleAbiAndTheKafkaClient) {
   const Outcome outcome = run_shoal({"--version"});
   EXPECT_EQ(outcome.exit_code, 0);
-#ifdef __OPTIMIZE__
+#if defined(__OPTIMIZE__) || defined(NDEBUG)  // a release build does not optimize this test
   const std::string notice;
 #else
   const std::string notice = "this build is unoptimized.*\\./dev build.*\n";
