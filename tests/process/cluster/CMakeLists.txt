@@ -3,11 +3,13 @@ math(EXPR timeout "1200 * ${SHOAL_TEST_TIME}")
 foreach(subject any_host cluster homes strangers moves removals)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
-    LABELS process TIMEOUT ${timeout} PROCESSORS 4
+    LABELS process TIMEOUT ${timeout}
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
 SHOAL_TROUBLE_MODULE=$<TARGET_FILE:trouble>;SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>;\
 SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>")
 endforeach()
+# It uses the default cluster port, as the manual's examples do.
+set_tests_properties(process_cluster PROPERTIES RESOURCE_LOCK port_8558 COST 1000)
 
 # The template's strategy, as somebody has it who has copied it and given it a name.
 set(template ${PROJECT_SOURCE_DIR}/sdk/template/evenly.cpp)
@@ -17,7 +19,6 @@ string(REPLACE "\"evenly\"" "\"mine\"" text "${text}")
 file(CONFIGURE OUTPUT mine.cpp CONTENT "${text}" @ONLY)
 shoal_test_module(mine SOURCE ${CMAKE_CURRENT_BINARY_DIR}/mine.cpp)
 
-# These mostly wait, so other tests may run beside them.
 foreach(subject strategies bad_strategies least_load reopens replicas processes)
   add_test(NAME process_${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_${subject} PROPERTIES
