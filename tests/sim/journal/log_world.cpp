@@ -32,6 +32,7 @@ bool is_visible(const DiskCall& call) {
 
 LogWorld::LogWorld(const LogPlan& plan, Chance& chance, std::uint64_t seed)
     : plan_(plan), chance_(chance), ids_(seed), disk_(std::make_unique<MemoryDisk>()) {
+  disk_->hash_reads();
   for (std::uint32_t shard = 0; shard < plan.shards; ++shard) oracles_.emplace_back(breaches_);
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shoal/base/assert.hpp"
+
 namespace shoal::sim {
 namespace {
 
@@ -75,7 +77,7 @@ class MemoryFile final : public journal::File {
     if (at >= inode_->bytes.size()) return tell(std::size_t{0});
     const std::size_t size = std::min<std::size_t>(to.size(), inode_->bytes.size() - at);
     std::copy_n(inode_->bytes.begin() + static_cast<std::ptrdiff_t>(at), size, to.begin());
-    disk_.seen_[process_].add(std::string_view(to.data(), size));
+    if (disk_.hashes_reads_) disk_.seen_[process_].add(std::string_view(to.data(), size));
     return size;
   }
 
@@ -289,6 +291,7 @@ MemoryDisk MemoryDisk::after_power_failure(Unsynced unsynced, const Draw& draw) 
   };
   const std::lock_guard lock(*mutex_);
   MemoryDisk left;
+  left.hashes_reads_ = hashes_reads_;
   left.directories_ = synced_directories_;
   for (const std::string& name : directories_) {
     if (left.directories_.contains(directory_of(name)) && is_retained()) left.directories_.insert(name);
@@ -318,6 +321,11 @@ MemoryDisk MemoryDisk::after_power_failure(Unsynced unsynced, const Draw& draw) 
   left.synced_names_ = left.names_;
   left.synced_directories_ = left.directories_;
   return left;
+}
+
+std::uint64_t MemoryDisk::seen_by(std::uint32_t process) {
+  SHOAL_ASSERT(hashes_reads_);
+  return seen_[process].value();
 }
 
 std::uint64_t MemoryDisk::state() const {

@@ -73,8 +73,11 @@ class MemoryDisk {
   enum class Unsynced : std::uint8_t { is_lost, is_retained, is_drawn };
   MemoryDisk after_power_failure(Unsynced unsynced, const Draw& draw) const;
 
+  // Hashes the bytes of every read, for `seen_by`. That is expensive. It stays on after a power failure.
+  void hash_reads() { hashes_reads_ = true; }
   // What the process has been told by all its calls, and by whoever else says so: it is what came of that.
-  std::uint64_t seen_by(std::uint32_t process) { return seen_[process].value(); }
+  // Requires: `hash_reads` was called before the first read.
+  std::uint64_t seen_by(std::uint32_t process);
   void tell(std::uint32_t process, std::uint64_t what) { seen_[process].add(what); }
   // All that its processes can see.
   std::uint64_t state() const;
@@ -110,6 +113,7 @@ class MemoryDisk {
   std::set<std::uint32_t> killed_;
   std::uint64_t handles_ = 0;
   std::map<std::uint32_t, StateHash> seen_;
+  bool hashes_reads_ = false;
 };
 
 }  // namespace shoal::sim
