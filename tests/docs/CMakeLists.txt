@@ -39,5 +39,7 @@ set_tests_properties(${sessions} PROPERTIES
   LABELS process TIMEOUT 1200 RESOURCE_LOCK port_8558
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>")
 # The tests that need the default port run one after another, so they start first.
-set_tests_properties(docs.first_module docs.tutorial ${sessions} PROPERTIES COST 1000)
+set_tests_properties(${sessions} PROPERTIES COST 1000)
+# These run `./dev build`, which waits while the runner builds later suites in the same tree. They start last.
+set_tests_properties(docs.first_module docs.tutorial PROPERTIES COST -1)
 shoal_full_tier(docs.guide_cpp docs.recipes_cpp docs.recipes_python)
