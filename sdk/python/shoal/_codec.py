@@ -42,7 +42,7 @@ def to_plain(value: Any) -> Any:
 
 def _to_sent(value: Any) -> Any:
     if hasattr(value, "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
+        return value.model_dump(mode="json", by_alias=True, warnings=False)  # warnings quote values
     return _to_stored(value)
 
 
@@ -61,7 +61,7 @@ def _unset_nones(model: Any) -> dict[str, Any]:
 def _to_stored(value: Any) -> Any:
     if hasattr(value, "model_dump"):
         exclude = None if hasattr(value, "root") else _unset_nones(value)
-        return value.model_dump(mode="json", by_alias=False, round_trip=True, exclude=exclude)
+        return value.model_dump(mode="json", by_alias=False, round_trip=True, exclude=exclude, warnings=False)
     if isinstance(value, deque):
         return list(value)
     if type(plain := to_plain(value)) is not type(value):

@@ -48,11 +48,17 @@ def encode_for(to: Address, body: object) -> tuple[int, bytes | None]:
     return codec, encoded
 
 
+def _name_of(function: object) -> str:
+    # The `repr` of a bound method or a partial would show a state or arguments.
+    return getattr(function, "__name__", None) or f"a {type(function).__name__}"
+
+
 def split_address(to: Address) -> tuple[str, str]:
     """Return the names of the type and the message."""
     address = to.split(".", 1) if isinstance(to, str) else getattr(to, "_address", [])
     if len(address) != 2:
-        raise TypeError(f'{to!r} is neither a method with @shoal.handler nor a string "type.message"')
+        name = repr(to) if isinstance(to, str) else _name_of(to)
+        raise TypeError(f'{name} is neither a method with @shoal.handler nor a string "type.message"')
     return address[0], address[1]
 
 
@@ -305,7 +311,7 @@ class Context(Turn, Generic[Settings]):
             raise refused(status, "erase the entity")
 
     def _continuation(self, function: Callable[..., object], role: str) -> Method:
-        name = getattr(function, "__name__", None) or repr(function)
+        name = _name_of(function)
         if method := self._continuations.get((role, name)):
             return method
         raise TypeError(f"{name} must be a method of this entity with @shoal.{role}")

@@ -15,6 +15,7 @@ import msgspec
 
 from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
 from ._errors import AskError
+from ._redaction import redacted
 from ._round_trip import check_round_trip
 from ._turn import BYTES, JSON, MSGPACK
 from ._types import Converter
@@ -67,6 +68,13 @@ def _call_decoder(function: Callable[[bytes], object], body: bytes) -> Any:
         raise msgspec.DecodeError(f"{type(error).__name__}: {error}") from error
 
 
+def _decode_utf8(body: bytes) -> str:
+    try:
+        return body.decode()
+    except UnicodeDecodeError as error:
+        raise redacted(error) from None
+
+
 def encode_message(format: Format, body: object) -> tuple[int, bytes | None]:
     """Encode the body for a handler with this format."""
     if format == "msgpack" and body is not None:
@@ -97,8 +105,8 @@ class Parameter:
         self.decode_strictly: Callable[[bytes], Any]
         if callable(format) or format == "text" or (format == "json" and self.classes == [bytes]):
             self.codec = BYTES
-            function = format if callable(format) else bytes.decode if format == "text" else bytes
-            self.decode_strictly = functools.partial(_call_decoder, function)
+            built_in = _decode_utf8 if format == "text" else bytes
+            self.decode_strictly = functools.partial(_call_decoder, format) if callable(format) else built_in
             return
         self.converter = converter = Converter(self.annotation, user)
         self.codec, self.decode_strictly = JSON, converter.from_json
@@ -134,7 +142,7 @@ class Parameter:
             return self.converter.from_exact_json(body)
         except msgspec.DecodeError as error:
             if b"NaN" not in body and b"Infinity" not in body:
-                return self.converter.from_json(encode(_decode_whole_numbers(body)))
+                return self.converter.from_exact_json(encode(_decode_whole_numbers(body)))
             try:
                 # `json.dumps` writes these as bare words.
                 data = json.loads(body, parse_float=functools.partial(_number, otherwise=float))

@@ -25,8 +25,8 @@ ADVICE = {
     "OrderedDict": "annotate it as an OrderedDict[..., ...]",
     "deque": "annotate it as a deque[...]",
     "float": "NaN and infinity need the annotation float",
-    "ndarray": "store its .tolist()",
-    "Series": "store its .tolist()",
+    "ndarray": "use its .tolist()",
+    "Series": "use its .tolist()",
 }
 
 
@@ -45,15 +45,20 @@ def check_round_trip(before: Any, after: Any) -> None:
     elif (names := _fields_of(before.__class__)) is not None:
         _compare_fields(before, after, names)
     elif isinstance(before, datetime | time) and before.tzinfo and before.tzinfo.utcoffset(None) is None:
-        raise Unfaithful(f"would lose its time zone {before.tzinfo}: store .astimezone(datetime.UTC)")
+        raise Unfaithful("would lose its time zone: use .astimezone(datetime.UTC)")
     elif str(before) != str(after) if cls is Decimal else before != after and before == before:
         raise _changed(before, after)
 
 
 def _changed(before: object, after: object) -> Unfaithful:
     if repr(before) == repr(after):
-        return Unfaithful(f"is a {type(before).__name__}, whose content would be lost: store a plain value")
-    return Unfaithful(f"is {before!r:.80}, but would come back as {after!r:.80}")
+        return Unfaithful(f"is a {type(before).__name__}, whose content would be lost: use a plain value")
+    if type(before) is not type(after):
+        return Unfaithful("is an int that a float would round: annotate it as an int")
+    return Unfaithful(
+        f"would come back as a different {type(before).__name__}: "
+        "it must be encoded in full, and validators and __post_init__ must leave it as it is"
+    )
 
 
 def _compare_converted(before: Any, after: Any) -> None:

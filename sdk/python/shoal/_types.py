@@ -16,8 +16,9 @@ from typing import Annotated, Any
 import msgspec
 from msgspec import inspect
 
-from ._codec import is_model
+from ._codec import DECODE_ERRORS, is_model
 from ._errors import Unfaithful
+from ._redaction import describe_pydantic_error, redacted
 
 NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str, M=datetime, m=timedelta)
 MAPPINGS = (collections.Counter, collections.defaultdict, collections.OrderedDict)
@@ -66,11 +67,21 @@ def adapter_of(hint: Any) -> Any:
     return pydantic.TypeAdapter(hint)
 
 
-def _validate(method: Callable[..., Any], data: Any, **options: Any) -> Any:
+def _validate(method: Any, data: Any, **options: Any) -> Any:
+    """Call a method of a TypeAdapter."""
     try:
         return method(data, by_name=True, **options)
     except ValueError as error:
-        raise msgspec.ValidationError(" ".join(str(error).split())) from None
+        text = describe_pydantic_error(error, method.__self__.core_schema, data)
+    raise msgspec.ValidationError(text) from None
+
+
+def _construct(cls: Any, value: object) -> Any:
+    try:
+        return cls(value)
+    except (ValueError, OverflowError):
+        # NumPy and pandas quote the value.
+        raise ValueError(f"Invalid `{cls.__name__}`") from None
 
 
 def _empty_value(hint: Any) -> Any:
@@ -84,14 +95,16 @@ def _build(hint: Any, data: Any, *, strict: bool = True) -> Any:
     if stored is None:
         return _validate(adapter_of(hint).validate_python, data, strict=False) if is_model(cls) else data
     if stored is datetime and issubclass(cls, datetime) and isinstance(data, str):
-        return cls(data)  # with its nanoseconds
-    value = msgspec.convert(
-        data, stored, str_keys=True, strict=strict, dec_hook=functools.partial(_build, strict=strict)
-    )
+        return _construct(cls, data)  # with its nanoseconds
+    hook = functools.partial(_build, strict=strict)
+    try:
+        value = msgspec.convert(data, stored, str_keys=True, strict=strict, dec_hook=hook)
+    except DECODE_ERRORS as error:
+        raise redacted(error) from None
     if cls is collections.defaultdict:
         kind = typing.get_args(stored)[1]
         return cls(None if kind is Any else functools.partial(_empty_value, kind), value)
-    return cls(value)
+    return _construct(cls, value)
 
 
 def inner_types(info: inspect.Type) -> list[inspect.Type]:
@@ -244,6 +257,7 @@ class Converter:
         self.has_models = has_model(annotation) or any(
             is_model(getattr(one, "cls", 0)) for one in nested_types(self.info)
         )
+        # Its errors may quote a value, so a caller reports only those of `from_exact_json`.
         self.from_json: Callable[[bytes], Any]
         self._adapter = adapter_of(annotation) if has_model(annotation) else None
         if self._adapter:
@@ -261,15 +275,21 @@ class Converter:
         """Like `from_json`, which is faster, but also accepts all results of `encode_exactly`."""
         try:
             return self.from_json(json)
-        except msgspec.ValidationError:
+        except DECODE_ERRORS as error:
             if self._adapter or not (b'"NaN"' in json or b'Infinity"' in json):
-                raise
-        return self._finish(self._lenient.decode(json))
+                raise redacted(error) from None
+        try:
+            return self._finish(self._lenient.decode(json))
+        except DECODE_ERRORS as error:
+            raise redacted(error) from None
 
     def from_builtins(self, data: object) -> Any:
         if self._adapter:
             return _validate(self._adapter.validate_python, data, strict=False)
-        return self._finish(msgspec.convert(data, self.annotation, str_keys=True, dec_hook=_build))
+        try:
+            return self._finish(msgspec.convert(data, self.annotation, str_keys=True, dec_hook=_build))
+        except DECODE_ERRORS as error:
+            raise redacted(error) from None
 
     def _prepare(self, info: inspect.Type, user: str) -> None:
         if isinstance(info, inspect.DataclassType | inspect.StructType):

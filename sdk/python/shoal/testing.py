@@ -40,9 +40,9 @@ _TURNS_MAX = 1_000_000
 def _decoded(codec: int, body: bytes | None, annotation: Any = Any) -> Any:
     if body is None or codec != JSON:
         return body
-    return (
-        msgspec.json.decode(body) if annotation is Any else Converter(annotation, "the reply").from_json(body)
-    )
+    if annotation is Any:
+        return msgspec.json.decode(body)
+    return Converter(annotation, "the reply").from_exact_json(body)
 
 
 class Kit:

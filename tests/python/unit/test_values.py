@@ -176,14 +176,14 @@ class Derived(Point):
         (list[Point], [Derived()], "class Derived"),
         (int, enum.IntEnum("Level", "LOW").LOW, "class Level"),
         (Decimal, 5, "class int"),
-        (float, 2**53 + 1, "would come back as 9007199254740992"),
+        (float, 2**53 + 1, "an int that a float would round"),
         (deque[int], deque(maxlen=2), "maxlen"),
         (defaultdict[str, int], defaultdict(lambda: 5), "default_factory"),
-        (datetime, datetime(2025, 1, 1, tzinfo=zoneinfo.ZoneInfo("Europe/Paris")), "time zone Europe/Paris"),
+        (datetime, datetime(2025, 1, 1, tzinfo=zoneinfo.ZoneInfo("Europe/Paris")), "lose its time zone"),
         (datetime, pandas.Timestamp(1), "class Timestamp"),
         (datetime, numpy.datetime64(1, "ns"), "class datetime64"),
         (Payment, Payment.model_construct(cents=-1, email=""), "greater than 0"),
-        (Payment, Payment.model_construct(cents=1, email="A"), "would come back as 'a'"),
+        (Payment, Payment.model_construct(cents=1, email="A"), r"email` would come back as a different str"),
     ],
 )
 def test_an_unfaithful_value_fails_the_turn(kit_of, hint, value, text):
@@ -301,7 +301,7 @@ def test_pydantic_validates_messages_and_settings(kit_of):
         (Account.wrapped, {"payment": bad}),
         (Account.wrapped, {"refunds": [bad]}),
     ):
-        with pytest.raises(shoal.DecodeError, match="cents Input should be greater than 0"):
+        with pytest.raises(shoal.DecodeError, match=r"greater than 0 - at `\$.cents`"):
             kit.send(to, "a", body)
     for table, text in ((bad, "greater than 0"), ({"cnets": 1}, "no setting 'cnets'")):
         with pytest.raises(shoal.DecodeError, match=text):
