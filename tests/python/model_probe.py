@@ -22,7 +22,7 @@ class Probe(shoal.Entity):
     history = shoal.Map(int, Numbers)
 
     @shoal.handler
-    def step(self, ctx: shoal.Context):
+    def step(self, ctx: shoal.Context) -> tuple[str, Numbers, Numbers | None, Numbers | None]:
         """Replies with new NumPy values, and with those that the previous call has stored."""
         stored = self.last, self.history.get(self.calls)
         count = self.calls = numpy.int64(self.calls + 1)

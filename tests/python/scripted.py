@@ -4,6 +4,7 @@ import sys  # noqa: F401
 from dataclasses import dataclass
 from datetime import timedelta  # noqa: F401
 
+import msgspec
 import shoal
 
 print("importing a module may print")
@@ -25,11 +26,11 @@ class _Scripted(shoal.Entity):
 
     @shoal.handler
     def run(self, ctx, code: Code):
-        """Replies with the value of the last line."""
+        """Replies with the value of the last line, converted to JSON's types."""
         *statements, last = code.text.split("\n")
         scope = globals() | {"self": self, "ctx": ctx}
         exec("\n".join(statements), scope)
-        return [eval(last or "None", scope)]
+        return msgspec.json.decode(msgspec.json.encode([eval(last or "None", scope)]))
 
 
 class Waiter(_Scripted, blocking=True):

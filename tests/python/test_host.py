@@ -38,6 +38,8 @@ class Turns(ScriptedCase):
             "ctx.emit('alert', 1)": "there is no sink 'alert'",
             "ctx.tell('absent.run', 'a')": "cannot send absent.run: there is no such type",
             "ctx.tell(Script.run, '')": "the id must have 1 to 1,024 bytes",
+            "ctx.tell(Script.run, 'a', {'text': ''})": "`$` has the class dict, but would come back as Code",
+            "ctx.tell('script.run', 'a', [()])": "`$[0]` has the class tuple, but would come back as list",
             "ctx.ask(Script.run, 'a', then=self.run)": "a method of this entity with @shoal.on_reply",
             "ctx.remind(self.reminded, after=timedelta(1), data=1)": "`data` does not match Script.reminded",
         }

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar, Unpack, over
 
 import msgspec
 
-from ._codec import EPOCH, MS, Id, decode_text, encode_body, encode_id, from_ms, to_ms
+from ._codec import EPOCH, MS, Id, decode_text, encode, encode_body, encode_id, from_ms, to_ms
 from ._errors import EffectError, refused
-from ._method import Method, encode_message
-from ._turn import Ask, Headers, Turn
+from ._method import Format, Method, encode_message, parameter_of_class
+from ._turn import JSON, Ask, Headers, Turn
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -40,12 +40,19 @@ class Schedule(TypedDict, total=False):
 
 def encode_for(to: Address, body: object) -> tuple[int, bytes | None]:
     """Encode a message's body. Another module gets plain JSON, since it may not be written in Python."""
-    if isinstance(to, str):
-        return encode_body(body)
-    codec, encoded = encode_message(getattr(to, "_format", "json"), body)
-    if parameter := getattr(to, "_body", None):
-        parameter.check_sent(body, encoded)
-    return codec, encoded
+    if not isinstance(to, str):
+        method: Method | None = getattr(to, "_method", None)
+        if method:
+            return method.encode_body(body)
+        # The handler's class is not a type of this module.
+        format: Format = getattr(to, "_format", "json")
+        if format != "json":
+            return encode_message(format, body)
+    if body is None:
+        return JSON, None
+    cls: type = type(body)
+    parameter = parameter_of_class(cls, "the message")
+    return (JSON, encode(body)) if parameter.is_plain(body) else parameter.encode_json(body)
 
 
 def _name_of(function: object) -> str:
@@ -169,6 +176,7 @@ class Context(Turn, Generic[Settings]):
         """Send a message to the entity `id`. Between durable types, it takes effect once and in order.
 
         `to` is a handler such as `Merchant.payment`, or "merchant.payment" for a type of another module.
+        Raises TypeError if the body would not arrive as it is.
         """
         self._message(to, id, body)
 
@@ -248,6 +256,8 @@ class Context(Turn, Generic[Settings]):
         if not (MS <= timeout <= timedelta(days=1) and timedelta(0) <= retry_for <= timedelta(days=7)):
             raise ValueError("`timeout` must be between 1 ms and a day, and `retry_for` at most 7 days")
         method = self._continuation(then, "on_reply")
+        if handler := getattr(to, "_method", None):
+            handler.check_asker(method)
         self._message(
             to, id, body, (method.number, method.payload(data), timeout // MS, retry_for // MS, parallelism)
         )
@@ -316,9 +326,14 @@ class Context(Turn, Generic[Settings]):
             return method
         raise TypeError(f"{name} must be a method of this entity with @shoal.{role}")
 
-    def _message(self, to: Address, id: Id, body: object, *ask: Ask) -> None:
+    def _message(self, to: Address, id: Id, body: object, ask: Ask | None = None) -> None:
         type_name, message = split_address(to)
-        if status := self._send(type_name, message, encode_id(id), *encode_for(to, body), *ask):
+        codec, encoded = encode_for(to, body)
+        if ask:
+            status = self._send(type_name, message, encode_id(id), codec, encoded, ask)
+        else:
+            status = self._send(type_name, message, encode_id(id), codec, encoded)
+        if status:
             raise refused(
                 status,
                 f"send {type_name}.{message}",

@@ -11,7 +11,7 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS, decode_text, encode_body, encode_exactly, encode_id, encode_stored, to_ms
+from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_id, encode_stored, to_ms
 from ._collection import Collection, TurnRows
 from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
@@ -251,6 +251,8 @@ class EntityType:
         """Return the hot path, in which every call of a Python function is measurable."""
         codec, decode, plain_classes = self.codec, self.codec.decode_finite, self.codec.plain_classes()
         run, astuple = _with_rows(function) if self.collections else function, msgspec.structs.astuple
+        # Only a handler's turn can expect a reply.
+        method = origin if isinstance(origin, Method) else None
 
         def run_turn(turn: Turn, state: bytes | None, input: Any) -> bytes:
             if body is not None:
@@ -265,8 +267,13 @@ class EntityType:
             except msgspec.ValidationError:
                 entity = codec.decode(state)
             reply = run(entity, turn, input)
-            if reply is not None and turn._expects_reply() and (status := turn._reply(*encode_body(reply))):
-                raise refused(status, f"send the reply of {_place(origin)}", too_large="it exceeds 1 MiB")
+            if reply is not None and method and turn._expects_reply():
+                if method.is_plain_reply(reply):
+                    status = turn._reply(JSON, encode(reply))
+                else:
+                    status = turn._reply(*method.encode_reply(reply))
+                if status:
+                    raise refused(status, f"send the reply of {method.place}", too_large="it exceeds 1 MiB")
             try:
                 # msgspec encodes whatever a field holds, so in general only decoding shows what comes back.
                 is_plain = plain_classes is not None and (*map(type, astuple(entity)),) == plain_classes

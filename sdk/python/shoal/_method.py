@@ -13,8 +13,10 @@ from typing import Any
 
 import msgspec
 
+from ._assignable import is_assignable
 from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
-from ._errors import AskError
+from ._errors import AskError, Unfaithful
+from ._plain import plain_test
 from ._redaction import redacted
 from ._round_trip import check_round_trip
 from ._turn import BYTES, JSON, MSGPACK
@@ -90,6 +92,10 @@ def encode_message(format: Format, body: object) -> tuple[int, bytes | None]:
     raise TypeError(f"the handler's format needs bytes or, if it is text, a str, not a {type(body).__name__}")
 
 
+def _never(_: object) -> bool:
+    return False
+
+
 class Parameter:
     def __init__(self, hint: Any, user: str, default: object, format: Format | None) -> None:
         """`format` is None for a continuation's data, which is always JSON."""
@@ -101,6 +107,9 @@ class Parameter:
         self.annotation = functools.reduce(operator.or_, [one for one in options if one is not AskError])
         self.classes = [one for one in options if one not in (AskError, types.NoneType)]
         self.may_be_none = self.accepts_none or self.annotation is Any
+        self.user = user
+        # True only for a value whose plain JSON is a body that needs no check.
+        self.is_plain: Callable[[object], bool] = _never
         # It takes a body that is not empty.
         self.decode_strictly: Callable[[bytes], Any]
         if callable(format) or format == "text" or (format == "json" and self.classes == [bytes]):
@@ -112,6 +121,8 @@ class Parameter:
         self.codec, self.decode_strictly = JSON, converter.from_json
         if format == "msgpack":
             self.codec, self.decode_strictly = MSGPACK, self._decode_msgpack
+        elif not converter.has_models:
+            self.is_plain = plain_test(self.annotation)
 
     def decode(self, body: bytes | None) -> Any:
         if body and self.codec == JSON:
@@ -151,15 +162,34 @@ class Parameter:
         return self.converter.from_builtins(data)
 
     def check_sent(self, value: object, body: bytes | None) -> None:
-        """Raise TypeError if pydantic would make another value of a message. A dict may stand for a model."""
-        if body and self.codec != BYTES and self.converter.has_models and not isinstance(value, dict | bytes):
-            try:
-                check_round_trip(value, self.decode(body))
-            except DECODE_ERRORS as error:
-                raise TypeError(f"the message would not arrive as it is: {error}") from None
+        """Raise TypeError unless the encoded `body` is decoded to the value again."""
+        try:
+            check_round_trip(value, self.decode(body))
+        except Unfaithful as error:
+            raise TypeError(f"{self.user} would not arrive as it was sent: {error}") from None
+        except DECODE_ERRORS as error:
+            advice = "send a value of the annotated type, or change the annotation"
+            if "got `null`" in str(error):
+                advice += "; NaN and infinity count as None"
+            raise TypeError(f"{self.user} would not arrive as it was sent: {error}: {advice}") from None
+
+    def encode_json(self, value: object) -> tuple[int, bytes]:
+        """Encode a value other than None for a receiver that may not be written in Python."""
+        if isinstance(value, bytes):
+            return BYTES, value
+        body = encode(value)
+        if not self.is_plain(value):
+            self.check_sent(value, body)
+        return JSON, body
 
     def has_method(self, name: str) -> bool:
         return bool(self.classes) and all(inspect.isfunction(getattr(one, name, 0)) for one in self.classes)
+
+
+@functools.lru_cache(maxsize=1024)
+def parameter_of_class(cls: type, user: str) -> Parameter:
+    """Return the parameter that stands in for an annotation which is missing, or in another module."""
+    return Parameter(cls, f"{user}, whose type is taken to be {cls.__name__},", None, None)
 
 
 class Method:
@@ -189,12 +219,47 @@ class Method:
             format: Any = None if use == "data" else getattr(function, "_format", "json")
             self.parameters.append(Parameter(hint, user, one.default, format))
         self.optional = self.parameters[-1] if len(self.parameters) > required else None
-        vars(function)["_body"] = self.optional
+        vars(getattr(function, "_flow", function))["_method"] = self
         self.result = hints.get("return", Any)
-        try:
-            Converter(self.result, "the reply")
-        except TypeError:
-            self.result = Any  # it may still be encodable, like a union of dataclasses
+        self._reply: Parameter | None = None
+        # The test of the latest reply's parameter. A reply that passes it needs no `encode_reply`.
+        self.is_plain_reply: Callable[[object], bool] = _never
+        self._askers: set[Method] = set()
+        if self.result not in (Any, object, types.NoneType):
+            try:
+                self._reply = Parameter(self.result, f"the reply of {self.place}", None, None)
+            except TypeError:
+                self.result = Any  # it may still be encodable, like a union of dataclasses
+
+    def encode_body(self, body: object) -> tuple[int, bytes | None]:
+        """Encode a message for this handler. Raises TypeError if the handler would get another value."""
+        parameter = self.optional
+        if body is not None:
+            if parameter is None:
+                raise TypeError(f"{self.place} would not get the body: add a parameter for it, or send none")
+            if parameter.is_plain(body):
+                return JSON, encode(body)
+        codec, encoded = encode_message(self.function._format, body)
+        if parameter and body is not None and not isinstance(body, bytes):
+            parameter.check_sent(body, encoded)
+        return codec, encoded
+
+    def encode_reply(self, reply: object) -> tuple[int, bytes]:
+        """Encode a result other than None. Raises TypeError unless its annotation would give it back."""
+        cls: type = type(reply)
+        parameter = self._reply or parameter_of_class(cls, f"the reply of {self.place}")
+        self.is_plain_reply = parameter.is_plain
+        return parameter.encode_json(reply)
+
+    def check_asker(self, continuation: "Method") -> None:
+        """Raise TypeError if the continuation would get this handler's reply as another type."""
+        if continuation not in self._askers:
+            if not is_assignable(self.result, continuation.parameters[0].annotation):
+                raise TypeError(
+                    f"{continuation.parameters[0].user} would not arrive as it was sent: "
+                    f"annotate it with the return type of {self.place}"
+                )
+            self._askers.add(continuation)
 
     def place_of(self, field: str) -> str:
         """Name the method, with the line that last assigns or uses this field, or else its first line."""
@@ -213,6 +278,8 @@ class Method:
                 raise TypeError(f"{self.place} has no parameter for `data`")
             return b""
         payload = b"" if data is None else encode_exactly(data, quote=b"")
+        if data is not None and self.optional.is_plain(data):
+            return payload
         try:
             decoded = self.optional.decode(payload)
             if data is not None:

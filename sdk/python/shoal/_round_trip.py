@@ -1,4 +1,4 @@
-"""Verifies that a stored value comes back as it went in: equal in every part, and with the same classes.
+"""Verifies that a stored or sent value comes back equal in every part, and with the same classes.
 
 There are two exceptions, which keep the value: an `int` may become a `float`, and a scalar of NumPy or pandas
 its built-in equivalent.
@@ -6,6 +6,7 @@ its built-in equivalent.
 
 import functools
 import marshal
+import math
 from collections import defaultdict, deque
 from datetime import datetime, time
 from decimal import Decimal
@@ -68,6 +69,8 @@ def _compare_converted(before: Any, after: Any) -> None:
             raise _changed(before, after)
     elif type(plain) is type(after) and (plain is None or plain != plain or type(before)(plain) == before):
         check_round_trip(plain, after)
+    elif type(plain) is float and after is None and not math.isfinite(plain):
+        raise Unfaithful("is NaN or infinite, but would come back as None: convert it to None or a string")
     else:
         name, other = type(before).__name__, type(after).__name__
         advice = ADVICE.get(

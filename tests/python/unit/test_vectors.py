@@ -74,7 +74,7 @@ class Sample(shoal.Entity):
 
     @shoal.handler
     def contents(self, ctx):
-        return list(self.map.items()), list(self.deque)
+        return msgspec.json.encode([list(self.map.items()), list(self.deque)])
 
     @hours.closed
     def report_hour(self, ctx, window, total):
@@ -134,7 +134,7 @@ def test_an_entity_writes_and_reads_its_state_and_rows(kit_of):
         if row["collection"] != "set"  # only C++ has sets
     }
 
-    assert kit.ask(Sample.contents, "a") == entity["contents"]
+    assert msgspec.json.decode(kit.ask(Sample.contents, "a")) == entity["contents"]
     kit.close_windows()
     closed = {sink: [value for _, value in records] for sink, records in kit.emitted.items()}
     assert closed == entity["closed"]
