@@ -104,12 +104,13 @@ class SampleHost(shoal_host.Host):
     """A standalone host with current builds of the modules. Without an application, it runs the stored
     one."""
 
-    def __init__(self, application=None, broker=None, **journal):
+    def __init__(self, application=None, broker=None, accept_modules=False, **journal):
         tables = {"journal": {"mode": "on", "directory": "journal", **journal}}
         if broker:
             tables = {"journal": {"mode": "on", "log": "kafka", **journal}}
             tables["kafka"] = {"bootstrap_servers": broker.bootstrap}
-        super().__init__({**tables, **(application or {})}, module_directories=["."])
+        node = {"module_directories": ["."], "accept_modules": accept_modules}
+        super().__init__({**tables, **(application or {})}, **node)
         self.broker = broker
         for name in ("durable", "shelf", "meter"):
             shutil.copy(os.environ[f"SHOAL_{name.upper()}_MODULE"], self.folder / f"{name}.so")
@@ -240,7 +241,7 @@ def dump_topics(broker):
 
 def write_canary(release):
     """Stops a host in the middle of a canary, with both builds of the module uploaded."""
-    with SampleHost() as host:
+    with SampleHost(accept_modules=True) as host:
         host.start_ready()
         for options, share in ((["-O0"], []), (["-O1"], ["--share", "50"])):
             build_module(host.folder, release, [*options, "-s"])

@@ -101,7 +101,7 @@ class StoredModules(unittest.TestCase):
         if not releases:
             self.skipTest("no release was made on this architecture")
         for release in releases:
-            with SampleHost() as host:
+            with SampleHost(accept_modules=archive == samples.CANARY_ARCHIVE) as host:
                 samples.unpack(release, archive, host)
                 yield release, host
 

@@ -83,6 +83,7 @@ class World {
   // Without a journal, the table ends with the last member.
   void kill(Machine& machine) {
     if (!machine.host) return;
+    are_kills_blameless_ ? machine.disk.trials.clear() : oracle_.on_kill(*machine.host);
     for (Shard& shard : cluster_.shards) {
       if (shard.home == machine.host.get()) shard.move_to(nullptr);
     }
@@ -408,6 +409,7 @@ class World {
     await("the release does not begin", [&] { return cluster_.deployment(bank).step == Step::switching; });
     cluster_.has_faults = true;
     may_lose_disks_ = false;
+    are_kills_blameless_ = true;
     for (int count = 0; count < release_fault_ticks && is_sound(); ++count) {
       inject_fault(any_machine());
       tick();
@@ -510,6 +512,7 @@ class World {
   std::array<Machine, 3> machines_{{{"a"}, {"b"}, {"c"}}};
   Sample sample_;  // the last one that was applied
   bool may_lose_disks_ = true;
+  bool are_kills_blameless_ = false;  // otherwise repeated deaths of a host hold or fail a trial
   std::uint64_t last_uid_ = 0;
   std::uint64_t last_client_ = 0;
   std::string last_answer_;

@@ -97,11 +97,19 @@ void Oracle::on_turn(const File& file, int fee) {
   if (fee == throwing_fee) throwing_files_.insert(file.revision);
 }
 
+void Oracle::on_kill(const Host& host) {
+  if (const std::optional<File> file = host.deployer.deployment(bank).destination())
+    ++deaths_[file->revision][host.links.self.name];
+}
+
 void Oracle::check_trial(const Deployment& before, const Deployment& next) {
   if (next.failed_ms > before.failed_ms) {
     ++outcome.failed_trials;
     require(before.cause != Deployment::Cause::rollback && before.share > 0, "a rollback is judged");
-    require(throwing_files_.contains(before.destination()->revision), "a sound release is blamed");
+    const std::uint64_t file = before.destination()->revision;
+    const bool is_deadly =
+        std::ranges::any_of(deaths_[file], [](const auto& one) { return one.second >= 3; });
+    require(throwing_files_.contains(file) || is_deadly, "a sound release is blamed");
     require(before.allowed.has(Loss::one_way) == (next.destination() == before.destination()),
             "a failed release is not rolled back, or a one-way release is");
   }

@@ -31,6 +31,7 @@ class Oracle {
   void on_serving(const Host& host);
   void on_shard_opened(const Host& host);
   void on_turn(const File& file, int fee);
+  void on_kill(const Host& host);
 
   Outcome outcome;
 
@@ -58,6 +59,7 @@ class Oracle {
   std::map<std::uint64_t, std::uint64_t> turns_;      // by File::revision
   std::set<std::uint64_t> throwing_files_;            // likewise
   std::map<std::uint64_t, std::int64_t> entered_ms_;  // when the table first had each deployment of `bank`
+  std::map<std::uint64_t, std::map<std::string, int>> deaths_;  // by File::revision, and by member
   std::size_t accepted_image_ = 0;
   std::set<std::uint64_t> loaded_files_;   // by File::revision: those of `bank` that all members have had
   std::set<std::uint64_t> halved_;         // the deployments of `bank` that a host has run without a new file

@@ -78,7 +78,7 @@ std::size_t image_in(const Document& document) {
 std::vector<std::string> all_consents() {
   return {"one-way",        "failures",       "reset",         "remove=bank",
           "remove=audit",   "remove=account", "remove=teller", "remove=accounts",
-          "remove=tellers", "remove=alerts",  "remove=image"};
+          "remove=tellers", "remove=alerts",  "remove=image",  "end-trial"};
 }
 
 }  // namespace shoal::sim::deployments
