@@ -3,7 +3,6 @@
 // samples that have a decoder here, and prints "decoded NAME" for each. Aborts if a sample does not decode.
 #include <fmt/core.h>
 
-#include <boost/algorithm/hex.hpp>
 #include <map>
 
 #include "cluster/membership/wire.hpp"
@@ -469,8 +468,11 @@ void print_dead_letters() {
 int main(int count, char** arguments) {
   using namespace shoal;
   SHOAL_ASSERT(count % 2 == 0);
-  for (int index = 2; index < count; index += 2)
-    given_samples[arguments[index]] = boost::algorithm::unhex(std::string(arguments[index + 1]));
+  for (int index = 2; index < count; index += 2) {
+    const std::string hex = arguments[index + 1];
+    for (std::size_t at = 0; at < hex.size(); at += 2)
+      given_samples[arguments[index]] += static_cast<char>(std::stoul(hex.substr(at, 2), nullptr, 16));
+  }
   cluster::activate(static_cast<cluster::Version>(std::stoul(arguments[1])));
   print_records();
   print_kafka_message();
