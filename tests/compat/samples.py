@@ -104,24 +104,23 @@ class SampleHost(shoal_host.Host):
     """A standalone host with current builds of the modules. Without an application, it runs the stored
     one."""
 
-    def __init__(self, application=None, broker=None, accept_modules=False, **journal):
+    def __init__(self, application=None, broker=None, accept_modules=False, name="test", **journal):
         tables = {"journal": {"mode": "on", "directory": "journal", **journal}}
         if broker:
             tables = {"journal": {"mode": "on", "log": "kafka", **journal}}
             tables["kafka"] = {"bootstrap_servers": broker.bootstrap}
-        node = {"module_directories": ["."], "accept_modules": accept_modules}
+        node = {"name": name, "module_directories": ["."], "accept_modules": accept_modules}
         super().__init__({**tables, **(application or {})}, **node)
         self.broker = broker
-        for name in ("durable", "shelf", "meter"):
-            shutil.copy(os.environ[f"SHOAL_{name.upper()}_MODULE"], self.folder / f"{name}.so")
+        for module in ("durable", "shelf", "meter"):
+            shutil.copy(os.environ[f"SHOAL_{module.upper()}_MODULE"], self.folder / f"{module}.so")
         build_module(self.folder)
 
     def join(self, port, seed_port):
         """Makes the host a member of a cluster, in which nobody is downed."""
         cluster = {"bind": f"127.0.0.1:{port}", "seeds": [f"127.0.0.1:{seed_port}"], **PATIENT}
-        file = self.folder / "shoal.toml"
-        text = file.read_text("utf-8").replace('name = "test"', f'name = "host-{port}"')
-        file.write_text(text + shoal_host.toml({"cluster": {**cluster, "seed_timeout": "500ms"}}), "utf-8")
+        with open(self.folder / "shoal.toml", "a", encoding="utf-8") as file:
+            file.write(shoal_host.toml({"cluster": {**cluster, "seed_timeout": "500ms"}}))
 
     def cluster_version(self):
         return json.loads(self.get("/v1/application")[1])["cluster_version"]

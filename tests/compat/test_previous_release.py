@@ -215,7 +215,7 @@ class AtAnOlderVersion(unittest.TestCase):
 
     def test_a_new_member_exits_until_the_version_is_raised(self):
         old = self.enterContext(SampleHost())
-        new = self.enterContext(SampleHost(directory=str(old.folder / "journal")))
+        new = self.enterContext(SampleHost(name="new", directory=str(old.folder / "journal")))
         ports = free_ports(2)
         old.join(ports[0], ports[0])
         new.join(ports[1], ports[0])
@@ -229,7 +229,7 @@ class AtAnOlderVersion(unittest.TestCase):
 
     def test_a_second_standalone_host_does_not_migrate_a_journal_in_use(self):
         broker = self.enterContext(Broker())
-        old, new = (self.enterContext(SampleHost(broker=broker)) for _ in range(2))
+        old, new = (self.enterContext(SampleHost(broker=broker, name=name)) for name in ("old", "new"))
         samples.restore_topics(self.release, broker)
         self.start_old(old)
         self.assertEqual(78, new.start().process.wait(120), new.log())

@@ -115,7 +115,7 @@ class Migration(unittest.TestCase):
         with contextlib.ExitStack() as stack:
             first = stack.enter_context(SampleHost())
             journal = str(first.folder / "journal")
-            others = [stack.enter_context(SampleHost(directory=journal)) for _ in range(count - 1)]
+            others = [stack.enter_context(SampleHost(name=one, directory=journal)) for one in "bc"[: count - 1]]
             hosts, ports = [first, *others], free_ports(count)
             samples.unpack(release, "journal", first)
             trigger = first.folder / "crash"
