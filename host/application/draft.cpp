@@ -253,6 +253,35 @@ Wanted while_loading(const Revision& before, const Revision& newest, std::set<st
   return wanted;
 }
 
+// Whether the type's table was removed together with a module that a later revision has added again.
+bool has_returned_without_table(const History& history, const std::string& type) {
+  const Revision* next = nullptr;
+  std::set<std::string> later_modules;
+  for (const Revision& revision : NewestFirst{history}) {
+    if (revision.document.find(Kind::type, type) != nullptr) {
+      return std::ranges::any_of(revision.targets, [&](const Target& target) {
+        return later_modules.contains(target.module) && target_of(*next, target.module) == nullptr;
+      });
+    }
+    next = &revision;
+    for (const Target& target : revision.targets) later_modules.insert(target.module);
+  }
+  return false;
+}
+
+// A module that returns must not open a type with the table that was removed with it, because the end of
+// another module's replacement would then change the open type. The tables of `switching_types` always stay.
+Wanted while_switching(const History& history, Document running,
+                       const std::set<std::string>& switching_types) {
+  std::erase_if(running.elements, [&](const Document::Element& element) {
+    return element.kind == Kind::type && !switching_types.contains(element.name) &&
+           has_returned_without_table(history, element.name);
+  });
+  const Revision& newest = history.back();
+  return {staged(running, newest.document, Stage::changes, types_in(running)), newest.number,
+          newest.definitions};
+}
+
 }  // namespace
 
 const Revision& Basis::newest() const {
@@ -389,7 +418,8 @@ Wanted wanted_of(const Basis& basis) {
   const Revision& newest = basis.newest();
   const Revision* before_load = nullptr;
   const Revision* before_switch = nullptr;
-  std::set<std::string> held_types;  // a type that runs need not have a table or a source
+  std::set<std::string> held_types;       // a type that runs need not have a table or a source
+  std::set<std::string> switching_types;  // those that had a table when their module's replacement began
   for (const Target& target : newest.targets) {
     const Deployment followed = deployment::in_effect(basis.deployment(target.module), &target);
     const Revision* before = revision_before(basis.history, target);
@@ -397,6 +427,9 @@ Wanted wanted_of(const Basis& basis) {
     const bool is_loading = awaits_load(followed, target);
     const Revision*& oldest = is_loading ? before_load : before_switch;
     if (oldest == nullptr || before->number < oldest->number) oldest = before;
+    for (const std::string& type : followed.types) {
+      if (before->document.find(Kind::type, type) != nullptr) switching_types.insert(type);
+    }
     if (!is_loading) continue;
     held_types.insert(followed.types.begin(), followed.types.end());
     for (const auto& [name, type] : basis.types) {
@@ -405,9 +438,7 @@ Wanted wanted_of(const Basis& basis) {
   }
   if (before_load != nullptr) return while_loading(*before_load, newest, std::move(held_types));
   if (before_switch == nullptr) return {newest.document, newest.number, newest.definitions};
-  const Document& running = before_switch->document;
-  return {staged(running, newest.document, Stage::changes, types_in(running)), newest.number,
-          newest.definitions};
+  return while_switching(basis.history, before_switch->document, switching_types);
 }
 
 }  // namespace shoal::application

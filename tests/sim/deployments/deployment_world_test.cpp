@@ -54,6 +54,8 @@ TEST(DeploymentWorld, KeepsItsPromisesWhereItOnceBrokeThem) {
            746U,   // a starting host did not answer a reload
            797U,   // an automatic rollback abandoned a log
            1317U,  // a deployment kept the file of a revision that had lost to another with its number
+           218U,   // a module that returned got its removed table, for as long as another module had a canary
+           232U,   // or was switching
        })
     EXPECT_EQ(run_world(seed).violation, "") << "seed " << seed;
 }
