@@ -78,6 +78,8 @@ struct Cluster {
   bool is_unlucky(std::uint64_t one_in) { return has_faults && random.below(one_in) == 0; }
   // A few delays exceed the callers' timeouts.
   std::int64_t delay_ms() { return 1 + static_cast<std::int64_t>(random.below(is_unlucky(60) ? 6'000 : 80)); }
+  // A deployment ends a trial by dating it to the Unix time 0, which must therefore be long ago.
+  std::int64_t unix_ms() const { return 1'700'000'000'000 + now_ms; }
   // Returns null if that process has ended.
   Host* find(std::uint64_t uid) const;
   // Returns a deployment with the number 0 if the table has none.

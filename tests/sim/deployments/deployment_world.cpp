@@ -250,7 +250,7 @@ class World {
   }
 
   void crash(Machine& machine, const File& file) {
-    const Crash crash{file.sha256, cluster_.now_ms, file.revision};
+    const Crash crash{file.sha256, cluster_.unix_ms(), file.revision};
     machine.disk.crashes.push_back(crash);
     const auto stored = machine.disk.deployments.find(bank);
     if (stored != machine.disk.deployments.end() &&

@@ -56,6 +56,8 @@ TEST(DeploymentWorld, KeepsItsPromisesWhereItOnceBrokeThem) {
            1317U,  // a deployment kept the file of a revision that had lost to another with its number
            218U,   // a module that returned got its removed table, for as long as another module had a canary
            232U,   // or was switching
+           57U,    // the world's Unix time began at 0, so a trial that had been ended went on
+           171U,   // and needed a fallback that one host could not load
        })
     EXPECT_EQ(run_world(seed).violation, "") << "seed " << seed;
 }

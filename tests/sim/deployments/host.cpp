@@ -49,7 +49,7 @@ Host::Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& i
 
 void Host::poll() {
   if (has_joined_ && links.self.is_reachable && cluster_.random.below(2) == 0) links.receive_table();
-  controller.poll({cluster_.now_ms * (cluster_.bug == Bug::fast_clock ? 2 : 1), cluster_.now_ms});
+  controller.poll({cluster_.now_ms * (cluster_.bug == Bug::fast_clock ? 2 : 1), cluster_.unix_ms()});
   std::erase_if(crash_notices, [this](const Crash& crash) {
     return deployer.roll_back_after(crash, "another") != Deployer::Rollback::pending;
   });
