@@ -115,7 +115,8 @@ class Migration(unittest.TestCase):
         with contextlib.ExitStack() as stack:
             first = stack.enter_context(SampleHost())
             journal = str(first.folder / "journal")
-            others = [stack.enter_context(SampleHost(name=one, directory=journal)) for one in "bc"[: count - 1]]
+            names = "bc"[: count - 1]
+            others = [stack.enter_context(SampleHost(name=name, directory=journal)) for name in names]
             hosts, ports = [first, *others], free_ports(count)
             samples.unpack(release, "journal", first)
             trigger = first.folder / "crash"
