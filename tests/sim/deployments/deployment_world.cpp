@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <memory>
 
 #include "host/application/edits.hpp"
@@ -24,15 +23,6 @@ constexpr int calm_ticks_max = 1'500;
 constexpr int release_fault_ticks = 100;
 constexpr int upgrade_ticks = 150;
 const Promotion three_steps{{10, 50, full_share}, 3'000};
-
-// A trial tolerates twice the old rate plus 1 %, and that rate may come from the few turns of a short
-// replacement. Above 4.25 %, the calm is too short to prove that a tenth of the input exceeds this limit.
-// Chance explains such a rate only within four standard deviations of the true one.
-bool hides_throwing_release(FailureRate baseline) {
-  const double expected = static_cast<double>(baseline.turns) / transient_failure_one_in;
-  return baseline.value() > 0.0425 &&
-         static_cast<double>(baseline.failures) <= expected + 4 * std::sqrt(expected);
-}
 
 class World {
  public:
@@ -429,8 +419,7 @@ class World {
     await(throws ? "a release that throws stays" : "a sound release is not promoted", [&] {
       if (!is_quiet() || !has_converged() || cluster_.deployment(bank).step != Step::steady) return false;
       const Target& target = *target_of(keeper().newest(), bank);
-      const bool may_stay = !throws || hides_throwing_release(cluster_.deployment(bank).baseline);
-      return target.share == full_share && (target.file == old_file ? throws : may_stay);
+      return target.share == full_share && (target.file == old_file) == throws;
     });
   }
 

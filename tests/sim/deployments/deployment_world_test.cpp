@@ -58,7 +58,6 @@ TEST(DeploymentWorld, KeepsItsPromisesWhereItOnceBrokeThem) {
            232U,   // or was switching
            57U,    // the world's Unix time began at 0, so a trial that had been ended went on
            171U,   // and needed a fallback that one host could not load
-           151U,   // the oracle expected a rollback although the old version had failed unusually often
        })
     EXPECT_EQ(run_world(seed).violation, "") << "seed " << seed;
 }

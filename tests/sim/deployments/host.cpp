@@ -142,9 +142,7 @@ void Host::run_turns(const File& file) {
     cluster_.oracle->on_turn(file, generation.fee);
     ++generation.rate.turns;
     ++(is_old ? evidence_.old_turns : evidence_.turns);
-    if (is_flaky ? cluster_.random.below(transient_failure_one_in) > 0
-                 : generation.fee != throwing_fee || turn > 0)
-      continue;
+    if (is_flaky ? cluster_.random.below(50) > 0 : generation.fee != throwing_fee || turn > 0) continue;
     if (!is_old && cluster_.bug != Bug::hidden_regressions) ++evidence_.regressions;
     if (cluster_.bug == Bug::hidden_baseline) continue;
     ++generation.rate.failures;

@@ -26,7 +26,6 @@ inline constexpr int throwing_fee = 2;  // a tenth of the input fails
 // With these two fees, which no random application has, 2 % of the turns fail by chance.
 inline constexpr int repaired_fee = 7;
 inline constexpr int released_fee = 8;
-inline constexpr std::uint64_t transient_failure_one_in = 50;
 
 // The module files. All but the last two belong to `bank`.
 enum class Version : std::uint8_t {
