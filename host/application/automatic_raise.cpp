@@ -1,5 +1,7 @@
 #include "host/application/automatic_raise.hpp"
 
+#include <fmt/core.h>
+
 #include <utility>
 
 #include "host/application/versions.hpp"
@@ -33,6 +35,8 @@ void AutomaticRaise::migrate(const Statuses& statuses) {
   if (!checked && checked.error().code == ErrorCode::bad_config) refusal_ = checked.error();
   if (!checked || !options_.peers->is_coordinator())
     return end_attempt(checked ? "" : checked.error().message);
+  options_.inform(fmt::format("migrating from cluster version {} to {}, which older releases cannot open",
+                              keeper.newest().cluster_version, keeper.build().version_min));
   raise_to(keeper.build().version_min);
 }
 

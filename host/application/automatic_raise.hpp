@@ -19,6 +19,7 @@ class AutomaticRaise {
     deployment::Peers* peers = nullptr;
     const Keeper* keeper = nullptr;
     Applies* applies = nullptr;
+    std::function<void(const std::string&)> inform;
     // Returns false while another standalone host may be using the journal. May be empty.
     std::function<bool()> has_claim{};
   };

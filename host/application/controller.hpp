@@ -76,7 +76,7 @@ class Controller {
   Applies applies_{{&peers_, &environment_, &keeper_, &deployer_}};
   ModuleCommands commands_{{&peers_, &environment_, &keeper_, &deployer_}, applies_};
   HostFile file_{{options_.member, &peers_, &environment_, &keeper_, &applies_}};
-  AutomaticRaise raise_{{&peers_, &keeper_, &applies_, options_.has_claim}};
+  AutomaticRaise raise_{{&peers_, &keeper_, &applies_, options_.inform, options_.has_claim}};
   std::optional<Head> targets_head_;                        // of the revision whose targets the deployer has
   std::optional<std::vector<deployment::Target>> leaving_;  // see `leaving_targets`
   std::vector<deployment::Deployment> converged_on_;  // the deployments for which `wanted_` was computed

@@ -83,6 +83,8 @@ Result<Draft> draft_raise(const History& history, const Change& change,
 Result<void> check_migration(const Revision& newest, const cluster::Build& build, const Statuses& statuses) {
   if (newest.required_version >= build.version_min) return success();
   Result<void> checked = success();
+  if (!statuses.front().member.is_up)
+    checked = error(ErrorCode::unavailable, "this host has not joined yet: start the other hosts");
   for (const StatusOf& one : statuses) {
     const Result<const MemberStatus*> status = status_of(one.member, statuses);
     if (!status) {
@@ -91,10 +93,11 @@ Result<void> check_migration(const Revision& newest, const cluster::Build& build
       return error(
           ErrorCode::bad_config,
           "member {} runs Shoal {} at cluster version {}, but this release runs only at version {} or later: "
-          "first upgrade all hosts to {}, and run `shoal cluster raise-version` after each upgrade; or stop "
-          "all hosts, and start them with this release, which migrates the journal",
+          "go through {}, until all hosts and modules have that release and you have run `shoal cluster "
+          "raise-version {}`; or back up the journal, stop all hosts, and start them with this release, "
+          "which migrates it irreversibly",
           one.member.name, other.release, newest.cluster_version, build.version_min,
-          cluster::releases_between(newest.cluster_version, build.version_min));
+          cluster::releases_between(newest.cluster_version, build.version_min), build.version_min);
     }
   }
   return checked;

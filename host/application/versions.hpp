@@ -19,8 +19,8 @@ Result<Draft> draft_raise(const History& history, const Change& change,
                           std::int64_t unix_ms);
 
 // Checks that the version of `newest` may be raised to the build's lowest without an operator. Errors:
-// bad_config if a member can run at that version, because it would lose its way back; `unavailable` while a
-// member's build is unknown.
+// bad_config if a member can run at that version, because it would lose its way back; `unavailable` while
+// this host is joining, or a member's build is unknown. Requires: `statuses` begin with this host's.
 Result<void> check_migration(const Revision& newest, const cluster::Build& build, const Statuses& statuses);
 
 // Gives a cluster's first revision the highest version that this build and the known members support, or else

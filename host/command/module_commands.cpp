@@ -46,7 +46,7 @@ Result<deployment::ShapeCatalog> shapes_in(const std::string& place, const Clien
   SHOAL_TRY(stored, backup::history_in(place, manifest));
   if (!stored.shapes.empty()) return deployment::ShapeCatalog::decode(stored.shapes);
   return error(ErrorCode::refused,
-               "the export {} has no shapes: export again while a cluster with durable types runs, or "
+               "the export {} has no shapes: export again once this release has run its durable types, or "
                "use --against cluster",
                place);
 }

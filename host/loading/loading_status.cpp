@@ -55,7 +55,8 @@ void LoadingStatus::add_issues(Published& published, Clock::time_point now) {
   if (std::string stale = parts_.controller.file().staleness(); !stale.empty())
     published.warnings.push_back({.code = "stale_file", .cause = std::move(stale)});
   if (const application::Revision& newest = keeper.newest();
-      keeper.has_synced() && newest.number > 0 && newest.cluster_version < keeper.build().version_max) {
+      keeper.has_synced() && newest.number > 0 && !keeper.needs_migration() &&
+      newest.cluster_version < keeper.build().version_max) {
     published.warnings.push_back(
         {.code = "upgrade_unfinished",
          .cause =

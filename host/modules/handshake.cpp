@@ -222,7 +222,8 @@ Result<void> check_module(const shoal_module* module) {
   }
   if (module->abi < abi_revision_min) {
     return bad_table(
-        fmt::format("module {} was built for ABI revision {}, but this host needs revision {} or later: {}",
+        fmt::format("module {} was built for ABI revision {}, but this host needs revision {} or later: {}, "
+                    "or restart the host if you have replaced the file at its path",
                     *id, module->abi, abi_revision_min, rebuild_advice(module->built_with)));
   }
   if (module->init == nullptr || module->quiesce == nullptr || module->deinit == nullptr ||

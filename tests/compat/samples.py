@@ -128,6 +128,7 @@ class SampleHost(shoal_host.Host):
     def journal(self, *words):
         code, text = self.run_with_configuration("journal", *map(str, words))
         assert code == 0, text
+        return text
 
     def add(self, key):
         """Changes each counter, unless it has seen the idempotency key. Returns their numbers of changes."""

@@ -222,7 +222,7 @@ class AtAnOlderVersion(unittest.TestCase):
         samples.unpack(self.release, "journal", old)
         self.start_old(old)
         self.assertEqual(78, new.start().process.wait(120), new.log())
-        self.assertIn(f"first upgrade all hosts to {previous_release.NAME}, and run", new.log())
+        self.assertIn(f"go through {previous_release.NAME}, until", new.log())
         self.assertEqual(self.version, old.cluster_version())
         old.wait(lambda: old.shoal("cluster", "raise-version", samples.VERSION_MIN)[0] == 0, "the raise")
         new.check(self.release)

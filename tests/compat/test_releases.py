@@ -70,7 +70,8 @@ class StoredData(unittest.TestCase):
 
     def test_an_export_is_imported(self):
         def check(release, host):
-            host.journal("import", "--from", host.folder / "export")
+            output = host.journal("import", "--from", host.folder / "export")
+            self.assertEqual(not samples.is_recent(release), "import with that one" in output)
             host.check(release)
 
         self.check_every_release(check, ["export"])

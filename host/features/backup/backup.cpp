@@ -263,6 +263,12 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
   SHOAL_TRY(exported, read_manifest(options.directory));
   cluster::activate(exported.cluster_version);
   Imported imported{std::move(exported)};
+  if (imported.manifest.cluster_version < cluster::this_build().version_min) {
+    imported.warnings.push_back(
+        fmt::format("the journal gets cluster version {} instead of {}: to run an older release on it, "
+                    "import with that one",
+                    cluster::this_build().version_min, imported.manifest.cluster_version));
+  }
   // The application may be omitted because it is damaged.
   const Result<application::StoredHistory> omitted = options.omits_application
                                                          ? history_in(options.directory, imported.manifest)

@@ -37,14 +37,15 @@ TEST(Migration, AnOldMemberIsNamedWithTheReleasesToGoThrough) {
   const Error why = check_migration(revision_at(1, 1), migrating_build, statuses).error();
   EXPECT_EQ(why.code, ErrorCode::bad_config);
   EXPECT_THAT(why.message, HasSubstr("member host-3 runs Shoal 0.1.0 at cluster version 1"));
-  EXPECT_THAT(why.message, HasSubstr("upgrade all hosts to 0.2.0, then 0.3.0, and run"));
-  EXPECT_THAT(why.message, HasSubstr("or stop all hosts"));
+  EXPECT_THAT(why.message, HasSubstr("go through 0.2.0, then 0.3.0, until"));
+  EXPECT_THAT(why.message,
+              HasSubstr("`shoal cluster raise-version 3`; or back up the journal, stop all hosts"));
 }
 
 TEST(Migration, ThePreviousReleaseKeepsItsWayBackUntilAnOperatorRaisesTheVersion) {
   const Statuses statuses{member_with(1, migrating_build), member_with(2, {"0.3.0", 1, 3})};
   EXPECT_THAT(check_migration(revision_at(2, 2), migrating_build, statuses).error().message,
-              HasSubstr("upgrade all hosts to 0.3.0, and run"));
+              HasSubstr("go through 0.3.0, until"));
   EXPECT_TRUE(check_migration(revision_at(2, 3), migrating_build, statuses));
 }
 
@@ -57,6 +58,13 @@ TEST(Migration, WaitsForAMemberWhoseBuildIsUnknown) {
     EXPECT_EQ(why.code, ErrorCode::unavailable);
     EXPECT_THAT(why.message, HasSubstr(is_reachable ? "host-2 does not answer" : "cluster down host-2"));
   }
+}
+
+TEST(Migration, AHostThatIsStillJoiningLeavesTheJournalAlone) {
+  Statuses statuses{member_with(1, migrating_build)};
+  statuses[0].member.is_up = false;
+  EXPECT_EQ(check_migration(revision_at(2, 2), migrating_build, statuses).error().code,
+            ErrorCode::unavailable);
 }
 
 TEST(FirstRevision, HasAtLeastTheLowestVersionOfTheBuild) {

@@ -54,12 +54,14 @@ TEST_F(ModuleTableTest, OnlyRevisionsSinceThePreviousReleaseAreAccepted) {
   module_.abi = 1;
   EXPECT_EQ(refusal(),
             "module name was built for ABI revision 1, but this host needs revision 3 or later: rebuild it "
-            "with this release's SDK, and then run `shoal apply`");
+            "with this release's SDK, and then run `shoal apply`, or restart the host if you have replaced "
+            "the file at its path");
   module_.abi = 2;
   module_.built_with = "Python";
   EXPECT_EQ(refusal(),
             "module name was built for ABI revision 2, but this host needs revision 3 or later: run `shoal "
-            "pack` again with this release, and then `shoal apply`");
+            "pack` again with this release, and then `shoal apply`, or restart the host if you have replaced "
+            "the file at its path");
 }
 
 TEST_F(ModuleTableTest, LargerTableIsTaken) {
