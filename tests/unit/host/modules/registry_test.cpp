@@ -283,7 +283,7 @@ TEST(OutdatedModules, AreThoseBelowTheHostsAbiRevision) {
   EXPECT_EQ(outdated_modules({info("ships", "gcc", 2), current, info("trains", "Python", 2)}),
             "module ships 1.0 was built for ABI revision 2: rebuild it with this release's SDK, and then run "
             "`shoal apply`; module trains 1.0 was built for ABI revision 2: run `shoal pack` again with this "
-            "release, and then `shoal apply`, or restart the host if you have replaced the file at its path");
+            "release, and then `shoal apply`");
 }
 
 }  // namespace
