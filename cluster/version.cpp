@@ -8,7 +8,7 @@ namespace shoal::cluster {
 namespace {
 
 constexpr Version supported_version_min = 3;  // the previous release's highest
-constexpr Version supported_version_max = 3;
+constexpr Version supported_version_max = 4;
 
 // The first release of each version from 1 on.
 constexpr std::array first_releases{"0.1.0", "0.2.0", "0.3.0"};
