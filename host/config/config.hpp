@@ -370,6 +370,7 @@ struct Sink {
   std::string topic;
   Encoding key{"string"};
   Encoding value{};
+  std::string timestamp = "auto";  // or event, or now
 };
 
 // The [application] table, which says how the application in a host's file becomes the cluster's.

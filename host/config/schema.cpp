@@ -193,6 +193,7 @@ constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "conti
 constexpr std::array<std::string_view, 3> misplaced_records_answers = {"forward", "hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
 constexpr std::array<std::string_view, 2> record_times = {"timestamp", "message"};
+constexpr std::array<std::string_view, 3> sink_timestamps = {"auto", "event", "now"};
 constexpr std::array<std::string_view, 2> idle_rules = {"clock", "exclude"};
 constexpr std::array<std::string_view, 2> late_records_answers = {"refuse", "run"};
 constexpr std::array<std::string_view, 11> partitioners = {
@@ -1209,6 +1210,13 @@ constexpr std::array all_keys = {
         .store = to_sink<&Sink::topic>,
         .effect = Effect::live,
         .doc = "The topic to write to."},
+    Key{.section = "sinks",
+        .name = "timestamp",
+        .literal = "\"auto\"",
+        .choices = sink_timestamps,
+        .store = to_sink<&Sink::timestamp>,
+        .effect = Effect::live,
+        .doc = "The timestamp of an emit that sets none: the turn's event time, or the present."},
     encoding_key<&Sink::value, &Sink::Encoding::format>(
         "format", "The format that converts emitted values; empty: none."),
     encoding_key<&Sink::value, &Sink::Encoding::subject>(

@@ -219,6 +219,20 @@ Result<std::optional<milliseconds>> TopicClient::retention(const std::string& to
   return deletes ? std::optional(milliseconds(retention_ms)) : std::nullopt;
 }
 
+Result<std::optional<milliseconds>> TopicClient::timestamp_age_max(const std::string& topic,
+                                                                   milliseconds timeout) {
+  const Deadline deadline(timeout);
+  if (!state_->has_controller(deadline) && !deadline.passed()) return std::optional<milliseconds>();
+  auto described = journal::describe_topic(state_->client.get(), topic, deadline);
+  if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
+  auto& settings = described.value().all;
+  if (settings["cleanup.policy"] == "compact" || settings["message.timestamp.type"] == "LogAppendTime")
+    return std::optional<milliseconds>();
+  const auto retention_ms = parse_number<std::int64_t>(settings["retention.ms"]);
+  if (!retention_ms) return error(ErrorCode::failed, "topic {}: the broker reports no retention.ms", topic);
+  return *retention_ms >= 0 ? std::optional(milliseconds(*retention_ms)) : std::nullopt;
+}
+
 // A handle that finds no group coordinator retries only after a second. If no group has ever committed, the
 // broker is still creating its offsets topic, and a second handle gets the answer sooner.
 Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string& group,

@@ -79,6 +79,11 @@ class TopicClient {
   Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic,
                                                              std::chrono::milliseconds timeout);
 
+  // Returns how old a record's timestamp can be before the topic deletes the record. The result is nullopt if
+  // the topic deletes nothing by age, or replaces the timestamps. The mock cluster deletes only by size.
+  Result<std::optional<std::chrono::milliseconds>> timestamp_age_max(const std::string& topic,
+                                                                     std::chrono::milliseconds timeout);
+
   // All topics that this client may see, with their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);
 

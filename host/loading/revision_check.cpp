@@ -45,6 +45,17 @@ bool differs(const Document& before, const Document& after, Document::Kind kind,
   return earlier == nullptr || *earlier != *after.find(kind, name);
 }
 
+void check_retention(kafka::TopicClient& client, const config::Sink& sink,
+                     std::vector<std::string>& problems) {
+  const auto age_max = client.timestamp_age_max(sink.topic, topic_timeout);
+  if (age_max || age_max.error().code == ErrorCode::unreachable) return;
+  problems.push_back(fmt::format(
+      R"(sink '{}' cannot tell whether its topic's retention would delete the outputs of old records )"
+      R"(({}): allow DescribeConfigs on the topic, or give the sink timestamp = "event" for the )"
+      R"(event's time or timestamp = "now" for the present)",
+      sink.name, age_max.error().message));
+}
+
 const char* start_text(const config::Source& source) {
   switch (source.start) {
     case config::Start::committed:
@@ -254,6 +265,7 @@ Result<void> RevisionCheck::Work::check_topics() {
     const Result<std::uint32_t> count = client->partition_count(sink.topic, topic_timeout);
     if (!count && count.error().code == ErrorCode::unavailable) return count.error();
     if (!count) verdict.problems.push_back(fmt::format("sink '{}': {}", sink.name, count.error().message));
+    if (count && sink.timestamp == "auto") check_retention(*client, sink, verdict.problems);
   }
   return success();
 }

@@ -14,6 +14,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     output_topics.cpp
     output_watch.cpp
     partition_issues.cpp
+    retention_watch.cpp
     saved_seeks.cpp
     seek_targets.cpp
     shard_counts.cpp

@@ -7,6 +7,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/engine/context/lane_options.hpp"
 #include "host/engine/messages/output_tag.hpp"
+#include "host/engine/turns/topic_retention.hpp"
 #include "host/process/problems.hpp"
 #include "journal/ids.hpp"
 
@@ -25,6 +26,16 @@ engine::OutputIndex add_sink(OutputTopics& outputs, const config::Sink& sink) {
   }
   outputs.topics.push_back(sink.topic);
   return outputs.names.add(sink.name);
+}
+
+// What is known about the topic outlasts a change of the application.
+void set_timing(engine::SinkNames& names, engine::OutputIndex output, const config::Sink& sink) {
+  engine::SinkTiming timing{.uses_present = sink.timestamp == "now"};
+  if (sink.timestamp == "auto") {
+    const auto& known = names.timing(output).retention;
+    timing.retention = known ? known : std::make_shared<engine::TopicRetention>();
+  }
+  names.set_timing(output, std::move(timing));
 }
 
 std::size_t default_dead_letter_topics(const config::Source& source) {
@@ -115,7 +126,10 @@ Result<OutputTopics> output_topics(const config::Config& config, OutputTopics ea
   process::Problems problems;
   std::vector<engine::OutputIndex> sinks;
   sinks.reserve(config.sinks.size());
-  for (const config::Sink& sink : config.sinks) sinks.push_back(add_sink(wanted, sink));
+  for (const config::Sink& sink : config.sinks) {
+    sinks.push_back(add_sink(wanted, sink));
+    set_timing(wanted.names, sinks.back(), sink);
+  }
   wanted.names.set_sinks(std::move(sinks));
   for (const config::Source& source : config.sources) {
     for (const std::string& topic : source.topics) {

@@ -33,7 +33,7 @@ OutputWatch::OutputWatch(const SourceContext& ctx, const base::Alarm& alarm)
       alarm_(alarm),
       timeout_(std::min(output_timeout, std::chrono::milliseconds(ctx.config->node.progress_warning_ms))) {}
 
-Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t partition_count) const {
+Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t partition_count) {
   for (const std::string& topic : source.topics) {
     const auto letters = dead_letter_topic(*source.config, topic);
     if (!letters) continue;
@@ -50,7 +50,8 @@ Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t pa
     spdlog::info("source {}: dead-letter topic {} was created with {} partitions", source.config->name,
                  *letters, partition_count);
   }
-  return require_sinks();
+  SHOAL_TRYV(require_sinks());
+  return retentions_.poll(std::chrono::steady_clock::now());
 }
 
 Result<void> OutputWatch::require_sinks() const {
@@ -77,6 +78,7 @@ OutputTotals OutputWatch::totals_of(std::size_t output) const {
 
 void OutputWatch::poll() {
   const auto now = ProgressWatch::Clock::now();
+  static_cast<void>(retentions_.poll(now));  // the sources and the watches report the same causes
   const std::string unreached = ctx_.producer->connection_failure();
   const auto create = [this](const std::string& topic) {
     return ctx_.topics->create_topic(topic, lazy_topic_partitions, request_timeout);

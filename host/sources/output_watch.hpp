@@ -15,6 +15,7 @@
 #include "host/base/alarm.hpp"
 #include "host/sources/lazy_topic.hpp"
 #include "host/sources/progress_watch.hpp"
+#include "host/sources/retention_watch.hpp"
 #include "host/sources/source.hpp"
 
 namespace shoal::sources {
@@ -25,10 +26,11 @@ class OutputWatch {
 
   // Checks every topic to which the source's records may produce output, because a record could not complete
   // if one of them were missing. A missing dead-letter topic is created with `partition_count` partitions.
-  Result<void> require_outputs(const Source& source, std::uint32_t partition_count) const;
+  // It also fails until the sinks' retentions have been read.
+  Result<void> require_outputs(const Source& source, std::uint32_t partition_count);
   Result<void> require_sinks() const;
 
-  // Checks for records that remain unacknowledged.
+  // Checks for records that remain unacknowledged, and follows the retention of the sinks' topics.
   void poll();
   // The health check "outputs", as of the last `poll`. [any-thread]
   management::Check check() const;
@@ -41,6 +43,7 @@ class OutputWatch {
   const std::chrono::milliseconds timeout_;
   std::vector<ProgressWatch> watches_;  // one for each output topic
   std::map<engine::OutputIndex, LazyTopic> lazy_topics_;
+  RetentionWatch retentions_{ctx_, alarm_};
   mutable std::mutex mutex_;  // guards `reason_`
   std::string reason_;
 };

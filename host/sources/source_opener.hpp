@@ -26,7 +26,7 @@ class SourceOpener {
     const ShardCounts& shards;
     TopicFinder& finder;
     StartOffsets& starts;
-    const OutputWatch& outputs;
+    OutputWatch& outputs;
   };
 
   // `note` is the metadata that this host attaches to its offset commits.

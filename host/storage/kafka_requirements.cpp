@@ -119,6 +119,7 @@ Result<KafkaRequirements> kafka_requirements(const config::Config& config) {
   for (const config::Sink& sink : config.sinks) {
     all.topics.push_back({sink.topic, "sink " + sink.name});
     merge_acl(all, {"topic", sink.topic, "literal", {"Write"}});
+    if (sink.timestamp == "auto") merge_acl(all, {"topic", sink.topic, "literal", {"DescribeConfigs"}});
   }
   for (const auto& [topic, output] : outputs.dead_letters) {
     all.topics.push_back({topic, "dead letters"});

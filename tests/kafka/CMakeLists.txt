@@ -254,6 +254,7 @@ set_property(TEST kafka.orderly_operations PROPERTY ENVIRONMENT SHOAL_BINARY=$<T
              SHOAL_REMINDED_MODULE=$<TARGET_FILE:test_module_reminded>
              SHOAL_DISTRIBUTED_DATA_MODULE=$<TARGET_FILE:distributed-data>)
 shoal_kafka_test(output_faults TIMEOUT 300)
+shoal_kafka_test(output_retention GATE TIMEOUT 300)
 shoal_kafka_test(overload TIMEOUT 1200)
 shoal_kafka_test(projection TIMEOUT 300)
 shoal_kafka_test(sink_formats GATE TIMEOUT 600 COMMAND test_sink_formats.py Emits)

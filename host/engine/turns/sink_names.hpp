@@ -9,6 +9,7 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,14 @@
 #include "host/engine/turns/sink_format.hpp"
 
 namespace shoal::engine {
+
+class TopicRetention;
+
+// What becomes of the timestamp of an emit that has none of its own. By default it is the turn's event time.
+struct SinkTiming {
+  bool uses_present = false;
+  std::shared_ptr<TopicRetention> retention{};  // if set, an emit that it would delete at once is held
+};
 
 class SinkNames {
  public:
@@ -34,6 +43,7 @@ class SinkNames {
     const auto output = static_cast<OutputIndex>(names_.size());
     newest_[name] = output;
     names_.push_back(std::move(name));
+    timings_.emplace_back();
     return output;
   }
   OutputIndex add_dead_letters(const std::string& topic) {
@@ -46,8 +56,10 @@ class SinkNames {
   }
 
   void set_formats(SinkFormats formats) { formats_ = std::move(formats); }
+  void set_timing(OutputIndex output, SinkTiming timing) { timings_[output] = std::move(timing); }
 
   const SinkFormats& formats() const { return formats_; }
+  const SinkTiming& timing(OutputIndex output) const { return timings_[output]; }
   std::size_t size() const { return names_.size(); }
   const std::string& operator[](OutputIndex output) const { return names_[output]; }
   bool is_dead_letters(OutputIndex output) const { return names_[output].starts_with(dead_letters_prefix); }
@@ -68,6 +80,7 @@ class SinkNames {
 
  private:
   std::vector<std::string> names_;
+  std::vector<SinkTiming> timings_;
   std::vector<OutputIndex> sinks_;
   SinkFormats formats_;
   std::map<std::string, OutputIndex, std::less<>> newest_;

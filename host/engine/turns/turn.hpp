@@ -220,12 +220,13 @@ class Turn {
       return SHOAL_STATUS_RETRY;
     return status != SHOAL_STATUS_OK && is_delayed_ ? shoal_status{SHOAL_STATUS_RETRY} : status;
   }
-  // Called when a read of the state store has failed. The turn is retried whatever its handler returns, so it
-  // is neither a failure nor late.
-  void discard_for_store() {
-    explain_delay(why_store_failed);
+  // The turn is retried whatever its handler returns, so it is neither a failure nor late.
+  void discard(std::string_view why) {
+    explain_delay(why);
     is_void_ = true;
   }
+  // Called when a read of the state store has failed.
+  void discard_for_store() { discard(why_store_failed); }
 
   const shoal_turn* abi() const { return &abi_; }
   const Options& options() const { return options_; }

@@ -7,7 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/emit_converter.hpp"
+#include "host/engine/turns/topic_retention.hpp"
 #include "host/engine/turns/turn_timing.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -90,12 +92,34 @@ struct TurnEffects {
     return SHOAL_STATUS_INVALID_ARGUMENT;
   }
 
+  // Gives the record its default timestamp. Returns false if its topic would then delete it at once.
+  static bool stamp(const Turn& turn, OutboxRecord& record) {
+    const SinkTiming& timing = turn.options_.sinks->timing(record.output);
+    const bool inherits = record.timestamp_ms < 0 && turn.abi_.event_time_ms >= 0 && !timing.uses_present;
+    if (inherits) record.timestamp_ms = turn.abi_.event_time_ms;
+    if (!timing.retention) return true;
+    const std::int64_t now_ms = turn.abi_.now_ns / ns_per_ms;
+    const std::int64_t timestamp_ms = record.timestamp_ms < 0 ? now_ms : record.timestamp_ms;
+    return timing.retention->admit({record.key, timestamp_ms}, now_ms) || !inherits;
+  }
+
+  [[gnu::noinline]] static shoal_status hold_for_retention(Turn& turn, OutputIndex output) {
+    const SinkNames& sinks = *turn.options_.sinks;
+    sinks.timing(output).retention->note_hold();
+    turn.discard(
+        "the retention of its topic would delete this record at once, because its event time is older: "
+        "give sink '" +
+        sinks[output] +
+        R"(' either timestamp = "now" for the present time, or )"
+        R"(timestamp = "event" to accept that; or raise the topic's retention.ms)");
+    return SHOAL_STATUS_UNAVAILABLE;
+  }
+
   static shoal_status emit(const shoal_turn* abi, const shoal_emit* emit) {
     if (!legal(abi, SHOAL_EFFECT_EMIT)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (emit->header_count > headers_max) return SHOAL_STATUS_TOO_LARGE;
     OutboxRecord record{0, 0, emit->key, emit->value, headers_of(abi, *emit), emit->timestamp_ms};
-    if (record.timestamp_ms < 0 && abi->event_time_ms >= 0) record.timestamp_ms = abi->event_time_ms;
     const std::optional<OutputIndex> output = turn.options_.sinks->find_sink(to_view(emit->sink));
     if (!output) [[unlikely]]
       return refuse_sink(turn);
@@ -104,6 +128,8 @@ struct TurnEffects {
       if (const shoal_status status = convert(turn, *emit, record); status != SHOAL_STATUS_OK) return status;
     }
     if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
+    if (!stamp(turn, record)) [[unlikely]]
+      return hold_for_retention(turn, record.output);
     return turn.send(record) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
   }
 

@@ -135,6 +135,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     turns/entity_watches_test.cpp
     turns/placement_test.cpp
     turns/stored_record_test.cpp
+    turns/topic_retention_test.cpp
     turns/turn_effects_test.cpp
   THREADED
     close_shard_test.cpp
