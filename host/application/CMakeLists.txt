@@ -7,6 +7,7 @@ shoal_library(shoal_application
     blob_reader.cpp
     calls.cpp
     changes.cpp
+    consents.cpp
     controller.cpp
     disk_revisions.cpp
     draft.cpp

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/application/consents.hpp"
 #include "host/application/versions.hpp"
 #include "host/deployment/transitions.hpp"
 
@@ -129,22 +130,6 @@ void note_ended_trials(const deployment::Deployer& deployer, const Statuses& sta
         current.old_file->text(), current.former_file->text());
     warn(warning, change, outcome);
   }
-}
-
-// Fills `plan.missing_consents`, and returns a sentence for each.
-std::string find_missing_consents(const std::vector<std::string>& given, ApplicationPlan& plan) {
-  std::string text;
-  plan.missing_consents.clear();
-  for (const ApplicationChange& change : plan.changes) {
-    for (std::size_t index = 0; index < change.consents.size(); ++index) {
-      const std::string& consent = change.consents[index];
-      if (std::ranges::count(given, consent) > 0) continue;
-      if (std::ranges::count(plan.missing_consents, consent) == 0) plan.missing_consents.push_back(consent);
-      text += fmt::format("{}{}: accept that with --allow {}", text.empty() ? "" : "; ",
-                          index < change.losses.size() ? change.losses[index] : change.name, consent);
-    }
-  }
-  return text;
 }
 
 }  // namespace
@@ -319,10 +304,12 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
   pending.outcome.plan = {newest, pending.revision.number, false, std::move(drafted.value().changes)};
   note_ended_trials(*options_.deployer, statuses, pending.revision, pending.outcome);
   const bool is_checked = change.care == Change::Care::full;
-  // A host that starts with a new image waits for the end of the trial, where a refusal would make it exit.
-  if (is_checked && change.file_version) {
+  if (change.file_version && !change.is_dry_run) {
     ApplicationPlan& plan = pending.outcome.plan;
-    const std::string unaccepted = find_missing_consents(change.consents, plan);
+    const std::string unaccepted = find_missing_consents(change, plan);
+    if (!is_checked && !unaccepted.empty())
+      return std::exchange(pending.done, {})(error(ErrorCode::refused, unaccepted));
+    // A host that starts with a new image waits for the end of the trial, where a refusal would make it exit.
     if (plan.missing_consents == std::vector{std::string(end_trial_consent)})
       return std::exchange(pending.done, {})(error(ErrorCode::already_exists, unaccepted));
   }
@@ -389,7 +376,7 @@ void Applies::take_verdicts(Pending& pending, const std::vector<MemberAnswer>& a
     warn("its stored data is unchecked, because the file declares no shapes: rebuild it with this SDK",
          change, pending.outcome);
   }
-  const std::string unaccepted = find_missing_consents(pending.change.consents, plan);
+  const std::string unaccepted = find_missing_consents(pending.change, plan);
   if (pending.change.is_dry_run) return std::exchange(pending.done, {})(pending.outcome);
   if (!unaccepted.empty()) return std::exchange(pending.done, {})(error(ErrorCode::refused, unaccepted));
   enter(pending, Step::commit);

@@ -232,9 +232,7 @@ class Planner {
   }
 
   // Whether the type has watermarks already, and keeps them.
-  bool stays_timed(const std::string& type) const {
-    return find_running(type) != nullptr && is_timed(from_, type) && is_timed(to_, type);
-  }
+  bool stays_timed(const std::string& type) const { return is_timed(from_, type) && is_timed(to_, type); }
 
   void plan_upstream(const Difference& difference, ApplicationChange& change) const {
     const std::string& name = difference.name();
@@ -264,7 +262,7 @@ class Planner {
   void plan_source_ids(const Difference& difference, ApplicationChange& change) const {
     const std::string type = type_of(difference.to);
     if (difference.is_added || difference.is_removed || type != type_of(difference.from) ||
-        find_running(type) == nullptr || !is_durable(table_of(from_, type)))
+        !is_durable(table_of(from_, type)))
       return;
     if (std::ranges::count(difference.keys, "key_format") + std::ranges::count(difference.keys, "id") == 0)
       return;
