@@ -199,8 +199,8 @@ void add_app_save(const Command& command) {
   command.option("file", file, "The application's file, such as app.toml").required().not_empty();
   const Client& client = add_connection(command);
   command.footer(
-      "Applying the file then changes nothing. If it differs from the revision, it is rewritten without its\n"
-      "comments. An uploaded module is named by its local file, or by its hash if that file has other code.");
+      "Applying the file then changes nothing. Only the keys that differ are edited, and all comments\n"
+      "stay. An uploaded module is named by its local file, or by its hash if that file has other code.");
   command.action([&]() -> Exit {
     if (file == "-") {
       report("name the application's file, or print it with 'shoal app show --document'");

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "host/command/application_calls.hpp"
-#include "host/command/output/application_text.hpp"
+#include "host/config/document_edit.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/toml_text.hpp"
 #include "shoal/base/files.hpp"
@@ -52,23 +52,20 @@ bool localize(Document::Element& module, const Document& listed, const fs::path&
   return path.has_value();
 }
 
-// A revision contains the text of each schema file, which would take precedence over that file.
-void omit_schema_texts(Document::Element& sink, const Document& listed) {
-  const Document::Element* own = listed.find(sink.kind, sink.name);
-  if (own == nullptr || *own != sink) return;
-  for (const std::string key : {"schema", "key_schema"}) {
-    if (sink.keys.contains(key + "_file")) sink.keys.erase(key);
-  }
+Result<std::string> read_text(const fs::path& file) {
+  constexpr std::size_t bytes_max = 16 * 1024 * 1024;  // `read_document` explains its own, lower limit
+  Result<std::string> text = read_file(file, bytes_max, FileKind::any);
+  if (!text) return error(ErrorCode::bad_config, "{}: name an application's file", text.error().message);
+  return text;
 }
+
+fs::path directory_of(const fs::path& file) { return file.has_parent_path() ? file.parent_path() : "."; }
 
 }  // namespace
 
 Result<Document> read_application_file(const fs::path& file) {
-  constexpr std::size_t bytes_max = 16 * 1024 * 1024;  // `read_document` explains its own, lower limit
-  const Result<std::string> text = read_file(file, bytes_max, FileKind::any);
-  if (!text) return error(ErrorCode::bad_config, "{}: name an application's file", text.error().message);
-  return config::read_document(text.value(), file.string(),
-                               file.has_parent_path() ? file.parent_path() : ".");
+  SHOAL_TRY(text, read_text(file));
+  return config::read_document(text, file.string(), directory_of(file));
 }
 
 Result<ProjectConfiguration> load_project(const ConfigSource& source, const fs::path& directory,
@@ -95,26 +92,21 @@ Result<SavedApplication> save_application_file(const fs::path& file,
     return error(ErrorCode::not_found, "the cluster has no application: deploy one with `shoal apply`");
   std::error_code ignored;
   const fs::file_status status = fs::status(file, ignored);
+  SHOAL_TRY(text, fs::exists(status) ? read_text(file) : std::string());
   // This also refuses to overwrite a host's file.
-  SHOAL_TRY(listed, fs::exists(status) ? read_application_file(file) : Document());
+  SHOAL_TRY(listed, config::read_document(text, file.string(), directory_of(file)));
   SHOAL_TRY(document, config::read_document(overview.document, "the cluster's application"));
   SavedApplication saved;
   for (Document::Element& element : document.elements) {
     if (element.keys.contains("sha256") && !localize(element, listed, file.parent_path()))
       saved.pinned_modules.push_back(element.name);
   }
-  saved.is_changed = document != listed;
+  SHOAL_TRY(edited, config::edit_document(text, document, file.string(), directory_of(file)));
+  saved.is_changed = edited != text;
   if (!saved.is_changed) return saved;
-  for (Document::Element& element : document.elements) {
-    if (element.kind == Document::Kind::sink) omit_schema_texts(element, listed);
-    if (element.keys.contains("sha256"))
-      element.keys["sha256"] += "  # remove this line to deploy a new build";
-  }
-  management::ApplicationOverview local;
-  local.document = config::to_toml(document);
   const auto mode = fs::exists(status) ? static_cast<mode_t>(status.permissions()) : mode_t{0644};
   const fs::path target = fs::is_symlink(file, ignored) ? fs::weakly_canonical(file, ignored) : file;
-  SHOAL_TRYV(replace_file(fs::absolute(target, ignored), application_file_text(local), mode));
+  SHOAL_TRYV(replace_file(fs::absolute(target, ignored), edited, mode));
   return saved;
 }
 

@@ -32,9 +32,9 @@ struct SavedApplication {
   std::vector<std::string> pinned_modules;  // their paths; no local file has the code that runs
 };
 
-// Rewrites or creates the file so that applying it changes nothing. An uploaded module is named by the path
-// of its local file, so that the next build is deployed. Without such a file, it keeps its hash. A file that
-// already describes the revision is left alone, and so keeps its comments.
+// Edits or creates the file so that applying it changes nothing; see config::edit_document. An uploaded
+// module is named by the path of its local file, so that the next build is deployed. Without such a file, it
+// keeps its hash.
 Result<SavedApplication> save_application_file(const std::filesystem::path& file,
                                                const management::ApplicationOverview& overview);
 

@@ -6,6 +6,7 @@ shoal_library(shoal_config
     cluster_values.cpp
     collector_url.cpp
     consistency.cpp
+    document_edit.cpp
     document_elements.cpp
     document_text.cpp
     duration.cpp
@@ -35,6 +36,8 @@ shoal_library(shoal_config
     strategy_edit.cpp
     suggestion.cpp
     timestamp.cpp
+    toml_editor.cpp
+    toml_outline.cpp
     toml_text.cpp
     topic_pattern.cpp
     type_placement.cpp

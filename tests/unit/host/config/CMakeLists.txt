@@ -1,6 +1,7 @@
 shoal_test(test_unit_host_config LABEL unit
   SOURCES
     cluster_consistency_test.cpp
+    document_edit_test.cpp
     document_text_test.cpp
     duration_test.cpp
     explain_test.cpp
