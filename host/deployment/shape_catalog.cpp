@@ -105,6 +105,10 @@ Arrival arrival_of(const config::Config& config, Way way, std::string_view shape
         Arrival::Type{log_name_of(config, name), durability_of(config, name), declared->of(name)});
     for (const StoredValue& value : running.of(name).values) type.carried.push_back(value.written());
   }
+  for (const config::EntityType& type : config.types) {
+    if (type.durability != config::Durability::none && !names.contains(type.name))
+      arrival.other_logs.push_back(log_name_of(config, type.name));
+  }
   return arrival;
 }
 
@@ -176,11 +180,37 @@ std::vector<Conflict> ShapeCatalog::conflicts(const Arrival& arrival,
   return found;
 }
 
+std::vector<Conflict> ShapeCatalog::renames(const Arrival& arrival,
+                                            const std::vector<std::string>& consents) const {
+  std::vector<std::string_view> new_types;
+  for (const Arrival::Type& type : arrival.types) {
+    if (!logs_.contains(type.log)) new_types.push_back(type.shapes.type);
+  }
+  std::vector<Conflict> found;
+  if (arrival.way != Way::start || new_types.empty() || std::ranges::count(consents, "drop-type") > 0)
+    return found;
+  for (const std::string& name : arrival.other_logs) {
+    const auto known = logs_.find(name);
+    if (known == logs_.end() || known->second.module != arrival.module) continue;
+    const std::string& type = known->second.type;
+    if (std::ranges::count(consents, "remove=" + type) > 0) continue;
+    found.push_back(
+        {"remove=" + type,
+         fmt::format(
+             "this file no longer has the durable type {0}, and type {1} would start empty: if {0} was "
+             "renamed, replace its table by [types.{2}] with its keys and renamed_from = \"{3}\"; "
+             "otherwise consent to its removal, which keeps its log",
+             type, fmt::join(new_types, " or "), new_types.size() == 1 ? new_types.front() : "NAME", name)});
+  }
+  return found;
+}
+
 void ShapeCatalog::add(const Arrival& arrival) {
   for (const Arrival::Type& type : arrival.types) {
     if (type.durability == config::Durability::none) continue;
     Log& log = logs_[type.log];
     log.type = type.shapes.type;
+    if (!arrival.module.empty()) log.module = arrival.module;
     for (const StoredValue& value : type.shapes.values) {
       if (value.role == StoredValue::Role::event && type.durability != config::Durability::events) continue;
       const StoredValue written = value.written();
@@ -201,6 +231,10 @@ void ShapeCatalog::add(const Arrival& arrival) {
 }
 
 void ShapeCatalog::accept(const Arrival& arrival) {
+  // The module has given up the logs that `add` does not claim again.
+  for (auto& [name, log] : logs_) {
+    if (log.module == arrival.module) log.module.reset();
+  }
   for (const Arrival::Type& type : arrival.types) {
     const auto known = logs_.find(type.log);
     if (known == logs_.end()) continue;

@@ -33,8 +33,10 @@ struct Arrival {
   bool has_logs() const;
 
   Way way = Way::start;
-  std::vector<Type> types{};  // empty if the module declares no shapes
-  bool meets_former = false;  // hosts with the former generation may still take its shards over
+  std::vector<Type> types{};              // empty if the module declares no shapes
+  bool meets_former = false;              // hosts with the former generation may still take its shards over
+  std::string module{};                   // its id; empty if it does not matter
+  std::vector<std::string> other_logs{};  // those of the application's durable types that it lacks
 };
 
 // `shapes` and `replaced` are the documents of the generation and of the running one. Both may be empty.
@@ -51,7 +53,9 @@ struct Conflict {
 };
 
 // Whether the consent names one change. Only such a consent may stay in a file, and apply to later starts.
-inline bool is_named_consent(std::string_view consent) { return consent.starts_with("stored-data="); }
+inline bool is_named_consent(std::string_view consent) {
+  return consent.starts_with("stored-data=") || consent.starts_with("remove=");
+}
 
 // Lists the first reasons, and the consents that an application's file would need for all of them.
 std::string text_of(const std::vector<Conflict>& conflicts);
@@ -68,6 +72,9 @@ class ShapeCatalog {
 
   // Returns the conflicts that `consents` do not allow, at most one for each value.
   std::vector<Conflict> conflicts(const Arrival& arrival, const std::vector<std::string>& consents) const;
+  // Returns a conflict for each durable type that seems to be renamed, unless `consents` allow its removal:
+  // the module has provided it until now, and brings a type without a log instead.
+  std::vector<Conflict> renames(const Arrival& arrival, const std::vector<std::string>& consents) const;
   // Notes what the generation's durable types write.
   void add(const Arrival& arrival);
   // Like `add`, and forgets the data that the generation cannot read, which is given up or converted.
@@ -83,7 +90,9 @@ class ShapeCatalog {
     std::string type;
     std::vector<StoredValue> values;     // oldest first
     std::vector<std::uint32_t> readers;  // digests of the TypeShapes that have run on all of this data
-    SHOAL_FIELDS(Log, type, values, readers)
+    // The module that provides the type. It needs no cluster version, because older hosts only drop it.
+    std::optional<std::string> module;
+    SHOAL_FIELDS(Log, type, values, readers, module)
   };
 
   std::map<std::string, Log> logs_;

@@ -32,6 +32,20 @@ std::map<std::string, std::string> renames_in(const application::Revision& revis
   return logs;
 }
 
+Arrival arrival_of(const config::Config& config, Arrival::Way way, const modules::Generation& generation,
+                   std::string_view replaced_shapes = {}) {
+  Arrival arrival = deployment::arrival_of(config, way, generation.stored_shapes(), replaced_shapes);
+  arrival.module = generation.id();
+  return arrival;
+}
+
+std::vector<deployment::Conflict> conflicts_of(const ShapeCatalog& catalog, const Arrival& arrival,
+                                               const std::vector<std::string>& consents) {
+  std::vector<deployment::Conflict> conflicts = catalog.renames(arrival, consents);
+  std::ranges::move(catalog.conflicts(arrival, consents), std::back_inserter(conflicts));
+  return conflicts;
+}
+
 }  // namespace
 
 ShapeGuard::ShapeGuard(Options options)
@@ -95,17 +109,15 @@ void ShapeGuard::judge(Admission& admission) {
   const auto* replaced = admission.file == current.new_file && current.old_file
                              ? options_.runtime->find(*current.old_file)
                              : nullptr;
-  const Arrival arrival =
-      replaced == nullptr
-          ? deployment::arrival_of(*admission.config, Arrival::Way::start, generation.stored_shapes())
-          : deployment::arrival_of(*admission.config, Arrival::Way::replacement, generation.stored_shapes(),
-                                   replaced->generation->stored_shapes());
+  const Arrival arrival = replaced == nullptr ? arrival_of(*admission.config, Arrival::Way::start, generation)
+                                              : arrival_of(*admission.config, Arrival::Way::replacement,
+                                                           generation, replaced->generation->stored_shapes());
   const std::vector<std::string> consents = consents_for(admission.file, generation);
   const auto conclude = [this, &admission, arrival, consents](const Result<ShapeCatalog>& catalog) {
     admission.is_calling = false;
     if (!catalog) return;
     notes_.erase(admission.generation->id());
-    const std::vector<deployment::Conflict> conflicts = catalog.value().conflicts(arrival, consents);
+    const std::vector<deployment::Conflict> conflicts = conflicts_of(catalog.value(), arrival, consents);
     if (conflicts.empty()) return std::exchange(admission.done, {})(success());
     // The file has become the cluster's, so an image with a lower application.version would not replace it.
     const bool is_stored = arrival.way == Arrival::Way::start && admission.file.revision > 1 &&
@@ -114,11 +126,13 @@ void ShapeGuard::judge(Admission& admission) {
                   {})(error(ErrorCode::refused, "{}{}", text_of(conflicts),
                             is_stored ? "; `shoal app rollback --yes` returns to the former revision" : ""));
   };
-  if (!arrival.has_logs()) return conclude(ShapeCatalog());
+  // No revision has seen a file that has changed at its path, so a renamed type in it is not durable yet.
+  const bool may_rename = generation.sha256() != admission.file.sha256 && !arrival.other_logs.empty();
+  if (!arrival.has_logs() && !may_rename) return conclude(ShapeCatalog());
   admission.is_calling = true;
   update(
       [arrival, consents](ShapeCatalog& catalog) {
-        if (catalog.conflicts(arrival, consents).empty()) catalog.accept(arrival);
+        if (conflicts_of(catalog, arrival, consents).empty()) catalog.accept(arrival);
       },
       conclude);
 }
@@ -132,8 +146,7 @@ void ShapeGuard::note_destination(const std::string& module) {
   const Note note{loaded->generation->number(), config->revision};
   if (std::exchange(notes_[module], note) == note) return;
   const bool is_judged = has_been_judged(*file, *loaded->generation);
-  const Arrival arrival =
-      deployment::arrival_of(*config, Arrival::Way::replacement, loaded->generation->stored_shapes());
+  const Arrival arrival = arrival_of(*config, Arrival::Way::replacement, *loaded->generation);
   if (!arrival.has_logs()) return;
   is_noting_ = true;
   update([arrival,
