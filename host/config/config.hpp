@@ -413,6 +413,8 @@ struct Application {
   // The newest revision whose changes are all in this application; 0 until the host has one.
   std::uint64_t revision = 0;
   std::map<std::string, std::uint64_t> definitions;  // keyed by type name
+  // The types that have become durable with their current definition.
+  std::vector<std::string> newly_durable{};
 };
 
 struct Config : HostConfig, Application {};
