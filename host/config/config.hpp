@@ -32,6 +32,7 @@ struct Node {
   std::uint32_t lanes = 0;               // the number of worker threads; at least 1 after loading
   std::uint16_t management_port = 8558;  // 0 selects any free port
   std::string management_auth = "none";  // none or token
+  std::string management_group = {};     // a name or an id; its members need no token
   std::uint32_t shutdown_grace_ms = 20'000;
   // How long records and outputs may wait in each step, so that they share requests to Kafka.
   std::uint32_t latency_ms = latency_ms_default;
@@ -135,8 +136,8 @@ struct Cluster {
   std::string advertise = {};     // HOST:PORT; if empty, the bound address is used
   std::vector<std::string> seeds = {};
   std::vector<std::string> roles = {};
-  std::filesystem::path key_file = {};    // empty if the cluster uses no keys
-  std::filesystem::path allow_list = {};  // empty if the cluster uses no keys
+  std::filesystem::path key_file = {};    // empty if the cluster uses the loopback key
+  std::filesystem::path allow_list = {};  // empty if the cluster uses the loopback key
   // How long the transport busy-polls for the next message before it sleeps.
   std::uint32_t spin_us = 200;
   std::uint32_t members_min = 1;
