@@ -86,10 +86,10 @@ std::int64_t next_due_ms(std::int64_t due_ms, std::uint64_t interval_ms, std::in
   return due_ms + ((now_ms - due_ms) / interval + 1) * interval;
 }
 
-Reminders::Reminders(RowBudget* budget, StoreReader* store)
-    : clock_(RowTable::clock_times, store),
+Reminders::Reminders(RowBudget* budget, StoreReader* store, Tables tables)
+    : clock_(tables.times, store),
       event_time_(RowTable::alarm_times, store),
-      rows_({budget, store, RowTable::reminders, row_bytes_beside + attempt_bytes, this}) {}
+      rows_({budget, store, tables.rows, row_bytes_beside + attempt_bytes, this}) {}
 
 void Reminders::resume_stored(std::span<const journal::RowCount> counts) {
   rows_.write_back().resume(counts);
@@ -110,9 +110,9 @@ std::optional<ReminderChange> Reminders::find(std::string_view entity, std::stri
   return row == nullptr ? std::nullopt : std::optional(reminder_in(*row));
 }
 
-void Reminders::for_each_of(std::string_view entity,
-                            const std::function<bool(const ReminderChange&)>& visit) {
-  const Row* row = rows_.seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
+void Reminders::for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit,
+                            std::string_view from) {
+  const Row* row = rows_.seek(entity, from, SHOAL_SEEK_AT_OR_AFTER);
   while (row != nullptr && visit(reminder_in(*row))) row = rows_.seek(entity, row->key(), SHOAL_SEEK_AFTER);
 }
 

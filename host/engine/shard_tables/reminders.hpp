@@ -70,8 +70,15 @@ class Reminders final : private RowIndex {
     bool has_failed = false;  // its turn has failed, or its entity is parked or unreadable
   };
 
-  // The arguments may be null, and must outlive this object.
-  explicit Reminders(RowBudget* budget = nullptr, StoreReader* store = nullptr);
+  // The state store's tables for the rows, and for their index by wall-clock time.
+  struct Tables {
+    RowTable rows;
+    RowTable times;
+  };
+
+  // The pointers may be null, and must outlive this object.
+  explicit Reminders(RowBudget* budget = nullptr, StoreReader* store = nullptr,
+                     Tables tables = {RowTable::reminders, RowTable::clock_times});
 
   // Sets, replaces or cancels a reminder.
   void apply(std::string_view entity, const ReminderChange& change);
@@ -109,8 +116,10 @@ class Reminders final : private RowIndex {
 
   // The result is valid until the next change.
   std::optional<ReminderChange> find(std::string_view entity, std::string_view name);
-  // Visits the entity's reminders in the order of their names, until `visit` returns false.
-  void for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit);
+  // Visits the entity's reminders in the order of their names, starting at `from`, until `visit` returns
+  // false.
+  void for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit,
+                   std::string_view from = {});
   // These functions are like those of Rows.
   bool has(std::string_view entity) { return rows_.has(entity); }
   std::size_t size() const { return rows_.size(); }
