@@ -43,6 +43,16 @@ Result<std::vector<kafka::PlacedKey>> sample_keys(const config::Config& config, 
   return keys;
 }
 
+std::string partitioner_demand(const std::string& type, const std::string& topic, std::string_view suffix) {
+  return fmt::format(
+      "topic {0} has too few keys to show how its producers map keys to partitions, and the durable type {1} "
+      "cannot correct a guess: set types.{1}.partitioner to \"murmur2{2}\" for the Java client, Kafka "
+      "Streams, "
+      "Kafka Connect and Shoal, to \"crc32{2}\" for librdkafka (kcat, and Confluent's clients for Python, Go "
+      "and .NET), or to \"fnv1a{2}\" for Sarama",
+      topic, type, suffix);
+}
+
 std::shared_ptr<const engine::OpenType> FedTypes::type_loaded(const std::string& name, LoadedType type) {
   const std::lock_guard lock(mutex_);
   module_of_type_.erase(name);
@@ -110,6 +120,10 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
                  "the keys of topic {} match no known partitioner ({}): make all its producers use the same "
                  "one, or set types.{}.partitioner",
                  source.topics.front(), kafka::describe_fits(keys), type);
+  }
+  if (fitting.size() > 1 && shard_count > 1 && !topics.empty() && source.is_durable()) {
+    SHOAL_TRY(logged, ShardCounts(ctx_).logged_shard_count(source));
+    if (!logged) return error(ErrorCode::refused, partitioner_demand(type, topics.begin()->first, *suffix));
   }
   for (kafka::Partitioner& one : fitting) one = partitioner_of_ids(one, *suffix);
   // Scattered records would select a partitioner by coincidence.

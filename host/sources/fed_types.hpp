@@ -12,6 +12,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/base/alarm.hpp"
@@ -33,6 +34,10 @@ struct LoadedType {
 Result<std::vector<kafka::PlacedKey>> sample_keys(const config::Config& config, const std::string& type,
                                                   const std::map<std::string, std::uint32_t>& topics);
 
+// Asks for the partitioner of a new durable type, because the topic's keys do not settle it. `suffix` is that
+// of config::fitting_suffix.
+std::string partitioner_demand(const std::string& type, const std::string& topic, std::string_view suffix);
+
 class FedTypes {
  public:
   FedTypes(const SourceContext& ctx, const Sources& sources, base::Alarm& alarm)
@@ -49,7 +54,8 @@ class FedTypes {
   // Returns the source's message. Fails unless each generation that may run the type has it.
   Result<modules::MessageNumber> require_message(const Source& source) const;
   // Returns a layout that matches the keys in the topics of the type's sources. The cluster's partitioner
-  // takes precedence, unless `sharding` is empty.
+  // takes precedence, unless `sharding` is empty. Fails with `refused` for a new durable type until the keys
+  // settle its partitioner.
   Result<engine::TypeLayout> choose_layout(const Source& source, std::uint32_t shard_count,
                                            const ViewOfSharding& sharding);
   // Opens the source's type, unless it is open.

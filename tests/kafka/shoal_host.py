@@ -58,6 +58,40 @@ def application_of(tables):
     return {name: table for name, table in tables.items() if name.partition(".")[0] in kinds}
 
 
+def table_of(tables, name):
+    return tables.get(f"types.{name}") or tables.get("types", {}).get(name, {})
+
+
+def partitioners_for(tables):
+    """The partitioner of topics.producer for each durable type that would otherwise wait for keys."""
+    suffixes = {"string": "", "uuid": "", "int": "-int", "long": "-long"}
+    found = {}
+    for source in tables.get("sources", []):
+        name, suffix = source.get("type"), suffixes.get(source.get("key_format", "string"))
+        table = table_of(tables, name)
+        is_hashed = suffix is not None and source.get("id") != "message" and table.get("shards") != 1
+        if is_hashed and table.get("durability", "none") != "none":
+            found[name] = min(f"murmur2{suffix}", found.get(name, "z"))
+    return found
+
+
+def with_partitioners(tables, partitioners):
+    """A table's own partitioner takes precedence. "auto" leaves the key out."""
+
+    def named(name, table):
+        is_open = name in partitioners and "workers" not in table
+        table = {**table, "partitioner": table.get("partitioner", partitioners[name])} if is_open else table
+        return {key: value for key, value in table.items() if (key, value) != ("partitioner", "auto")}
+
+    result = dict(tables)
+    for key, content in tables.items():
+        if key == "types":
+            result[key] = {name: named(name, table) for name, table in content.items()}
+        elif key.startswith("types."):
+            result[key] = named(key.removeprefix("types."), content)
+    return result
+
+
 def toml_value(value):
     """JSON's text of a string, a number, a truth value or a list of them is TOML's, too."""
     return json.dumps(value)
@@ -79,6 +113,7 @@ def toml(tables):
 class Host:
     asked_at = 0.0  # of the last request
     last_answer = "none"  # for the message of a wait that fails
+    partitioners = {}  # those that its file has got from `partitioners_for`; its applies keep them
     enter = None  # called in the child before it runs the host
 
     def __init__(self, tables, lanes=1, **node):
@@ -90,6 +125,8 @@ class Host:
         self.connection = None
         own = {"name": "test", "data_dir": str(self.folder / "data"), "lanes": lanes}
         own["turn_timeout"] = "10m"  # many tests block a lane on purpose
+        self.partitioners = partitioners_for(tables)
+        tables = with_partitioners(tables, self.partitioners)
         whole = {"node": {**own, "management_port": self.port, **node}, **tables}
         (self.folder / "shoal.toml").write_text(toml(whole), encoding="utf-8")
 
@@ -207,7 +244,7 @@ class Host:
     def write_application(self, tables):
         """Writes an application's file from nested tables, and returns its path."""
         file = self.folder / "application.toml"
-        file.write_text(toml(tables), encoding="utf-8")
+        file.write_text(toml(with_partitioners(tables, self.partitioners)), encoding="utf-8")
         return str(file)
 
     def apply(self, tables, *options, code=0):

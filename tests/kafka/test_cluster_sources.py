@@ -41,7 +41,7 @@ class ClusterSources(HostCase):
         source = {"name": "records", "topics": [self.topic], "type": "register", "message": "add"}
         source.update(group=self.topic, dead_letter_topic="")
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
-        return {**tables, "types.register": settings}
+        return {**tables, "types.register": {"partitioner": "auto", **settings}}
 
     def check_sums(self, host):
         self.wait_ready(host)
@@ -167,6 +167,18 @@ class ClusterSources(HostCase):
         self.assertIn("4 partitions, but type register has 64 shards", refusal)
         a.apply(shoal_host.application_of(self.adding(shards=PARTITIONS)), "--allow", "reset")
         b.wait_shards("register", {"a": 2, "b": 2})
+        self.wait_done([a, b], len(ONES))
+        self.check_sums(b)
+
+    def test_a_cluster_does_not_guess_the_partitioner_of_a_new_durable_type(self):
+        self.begin("guess")
+        journal = {"directory": self.enterContext(tempfile.TemporaryDirectory()), "lease": "100ms"}
+        a, b = (self.member(name, {**self.adding(durability="state"), "journal": journal}) for name in "ab")
+        for host in a, b:
+            self.wait_unhealthy(host, "too few keys", "set types.register.partitioner")
+        b.wait_members({"a": "Up", "b": "Up"})
+        a.apply(shoal_host.application_of(self.adding(durability="state", partitioner="crc32")))
+        topics.produce(self.bootstrap, "guess", ONES, PYTHON)
         self.wait_done([a, b], len(ONES))
         self.check_sums(b)
 

@@ -160,7 +160,7 @@ class Forwarding(RoundsCase):
         self.expect(sorted)
         self.assertEqual(5, next(t["shards"] for t in self.host.status()["types"] if t["name"] == "tally"))
 
-    def test_scattered_records_do_not_select_the_partitioner(self):
+    def test_scattered_records_do_not_change_the_partitioner(self):
         self.prepare(1, shards=4)
         self.start()
         self.produce(self.topic, [("d", '{"round": 0}')])  # by crc32, it belongs to shard 0
@@ -179,7 +179,7 @@ class Forwarding(RoundsCase):
         self.expect()
 
     def test_producers_change_their_partitioner_while_the_host_is_down(self):
-        self.prepare(4)
+        self.prepare(4, partitioner="auto")
         self.send(1, PYTHON)
         self.start()
         self.expect()

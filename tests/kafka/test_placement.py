@@ -3,6 +3,7 @@ where that cannot be, the host says so and loses nothing. Method: producers with
 clients, alone and mixed, for topics with and without records."""
 
 import json
+import signal
 import unittest
 
 import requirements
@@ -119,7 +120,7 @@ class Placement(HostCase):
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
         tables["sources"][0]["dead_letter_topic"] = ""
         tables["journal"] = {"log": log, "kafka_topic_prefix": f"journal-{topic}-", "lease": "100ms"}
-        host = Host({**tables, f"types.{TYPE}": {"durability": "state"}}, 2)
+        host = Host({**tables, f"types.{TYPE}": {"durability": "state", "partitioner": "auto"}}, 2)
         self.addCleanup(host.close)
         return host
 
@@ -127,6 +128,20 @@ class Placement(HostCase):
         for number in range(50):
             code, state = host.ask(TYPE, f"key-{number}", "look")
             self.assertEqual((200, wanted), (code, state["sum"]), host.log())
+
+    def test_a_new_durable_type_waits_for_keys_or_for_its_partitioner(self):
+        for remedy in ("keys", "named"):
+            with self.subTest(remedy):
+                host = self.begin_durable(remedy, "file").start()
+                self.wait_unhealthy(host, "too few keys", f"set types.{TYPE}.partitioner")
+                self.assertNotEqual(200, host.ask(TYPE, "key-0", "look")[0])
+                if remedy == "named":
+                    self.configure(host, 'durability = "state"', 'partitioner = "crc32"')
+                    host.process.send_signal(signal.SIGHUP)
+                    self.check_sums(host.wait_ready(), 0)
+                self.produce_by(PYTHON, remedy, ONES)
+                self.finish(host.wait_ready(), 50)
+                self.check_sums(host, 1)
 
     def test_a_durable_type_keeps_its_partitioner(self):
         for log in ("file", "kafka"):
