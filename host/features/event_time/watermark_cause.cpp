@@ -73,6 +73,19 @@ HoldFinding silent_hold(const PartitionEvidence& partition) {
       fmt::format("wait, produce a later record to it, or lower idle_after of source {}", partition.source)};
 }
 
+HoldFinding idle_hold(const PartitionEvidence& partition) {
+  if (partition.rules.idle_partitions == config::IdlePartitions::clock)
+    return {HoldState::normal, "which is idle, and follows the clock"};
+  if (!partition.alarm_ms) return {HoldState::normal, "which is idle, and follows the other partitions"};
+  return {HoldState::waiting,
+          fmt::format("which is idle, and follows the other partitions, so the windows and alarms from {} on "
+                      "wait for input",
+                      management::utc_text(*partition.alarm_ms)),
+          fmt::format("wait for later records; or set idle_partitions = \"clock\" in source {} and apply the "
+                      "change, which closes them, but makes the backlog of a producers' outage late",
+                      partition.source)};
+}
+
 HoldFinding partition_hold(const PartitionEvidence& partition) {
   if (partition.blocker == engine::Blocker::source_paused) {
     return {HoldState::waiting, "whose source is paused", "resume the source",
@@ -92,11 +105,7 @@ HoldFinding partition_hold(const PartitionEvidence& partition) {
   }
   if (partition.lag_records > 0 && (partition.quiet_ms > 0 || partition.lag_ms >= backlog_ms_min))
     return backlog_hold(partition);
-  if (partition.is_idle) {
-    const bool follows_clock = partition.rules.idle_partitions == config::IdlePartitions::clock;
-    return {HoldState::normal, follows_clock ? "which is idle, and follows the clock"
-                                             : "which is idle, and follows the other partitions"};
-  }
+  if (partition.is_idle) return idle_hold(partition);
   return partition.is_receiving ? receiving_hold(partition) : silent_hold(partition);
 }
 

@@ -42,6 +42,7 @@ struct PartitionEvidence {
   std::int64_t lag_ms = 0;
   std::shared_ptr<const management::HealthIssue> lag_issue{};
   std::optional<std::int64_t> timestamp_ms{};  // the Kafka timestamp of its last record
+  std::optional<std::int64_t> alarm_ms{};      // the pipeline's next alarm, such as the end of a window
 };
 
 HoldFinding explain_partition_hold(const PartitionEvidence& partition);

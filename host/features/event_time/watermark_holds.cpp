@@ -241,7 +241,18 @@ std::int64_t WatermarkHolds::leading_ms(const std::string& type) const {
   return time_ms;
 }
 
+// Returns the earliest alarm of the type's pipeline that the type's watermark has not passed.
+std::optional<std::int64_t> WatermarkHolds::next_alarm_ms(const Status& type) const {
+  std::vector<engine::TypeNumber> types;
+  for (const std::string& name : config::pipeline_of(round_.config, type.type).types)
+    types.push_back(journal::type_number(log_name_of(round_.config, name)));
+  const std::vector<std::int64_t> awaited_ms = needs_.lanes.watermarks().awaited_ms(types);
+  const auto next = std::ranges::lower_bound(awaited_ms, type.watermark_ms.value_or(0));
+  return next == awaited_ms.end() ? std::nullopt : std::optional(*next);
+}
+
 void WatermarkHolds::add_partition_holds(const Status& type, EarliestHold& own) {
+  const std::optional<std::int64_t> alarm_ms = next_alarm_ms(type);
   const std::optional<std::int64_t> leading = known_time(leading_ms(type.type));
   for (const LagMonitor::PartitionReport& report : round_.partitions) {
     const engine::PartitionCounters& counters = *report.counters;
@@ -267,7 +278,8 @@ void WatermarkHolds::add_partition_holds(const Status& type, EarliestHold& own) 
                                 .lag_records = report.lag_records,
                                 .lag_ms = report.lag_ms,
                                 .lag_issue = report.issue,
-                                .timestamp_ms = known_time(counters.last_timestamp)}));
+                                .timestamp_ms = known_time(counters.last_timestamp),
+                                .alarm_ms = alarm_ms}));
   }
 }
 

@@ -46,6 +46,7 @@ class WatermarkHolds {
   void confirm(Status& type, EarliestHold& own, HoldWatch& watch);
   engine::Blocker blocker_of(const LagMonitor::PartitionReport& report) const;
   std::int64_t leading_ms(const std::string& type) const;
+  std::optional<std::int64_t> next_alarm_ms(const Status& type) const;
   std::string recent_failure(const std::string& type) const;
   std::string name_of_type(engine::TypeNumber number) const;
 
