@@ -45,7 +45,7 @@ class OutputRetention(HostCase):
         self.assertEqual(0, producer.flush(60))
 
     def start(self, application, code=0):
-        host = Host({"kafka": self.kafka})
+        host = Host({"kafka": self.kafka}, accept_modules=True)
         self.addCleanup(host.close)
         host.start()
         host.wait(lambda: host.shoal("status")[0] == 0, "the host answers")

@@ -1,6 +1,6 @@
-"""Goal: an application that chooses no protection loses nothing, in C++ and in Python. Method: three hosts run a
-flow, two types, a timer, a window and a blocking type. Records and outside tells arrive during kills and a
-rolling restart. The states and outputs are compared with sums of the input."""
+"""Goal: an application that chooses no protection loses nothing, in C++ and in Python. Method: three hosts
+run a flow, two types, a timer, a window and a blocking type. Records and outside tells arrive during kills
+and a rolling restart. The states and outputs are compared with sums of the input."""
 
 import collections
 import contextlib
@@ -14,12 +14,11 @@ import time
 import unittest
 from http.client import HTTPException
 
-from scripted_case import bundle
-
 import environment
 import requirements
 import topics
 from broker import Broker
+from scripted_case import bundle
 
 sys.path.insert(0, str(environment.ROOT / "tests" / "process" / "cluster"))
 
