@@ -174,7 +174,7 @@ class MoreIds(IdsCase):
 
     def test_a_wrong_key_format_is_corrected(self):
         self.produce(self.topic, [(struct.pack(">q", n), trip(n)) for n in range(30)])
-        self.configure([self.source(key_format="int")], stop=DURABLE).start_ready()
+        self.configure([self.source(key_format="int")], stop={**DURABLE, "partitioner": "auto"}).start_ready()
         self.wait_pending(30)
         fixed = {**application_of(self.tables), "sources": [self.source(key_format="long")]}
         self.assertIn('set partitioner = "murmur2-int"', self.host.apply(fixed, code=1))
@@ -224,7 +224,8 @@ class MoreIds(IdsCase):
         for topic in both:
             topics.produce(self.bootstrap, topic, records, "fnv1a")
         join = self.source("shift", type="driver", key_format="long", topics=both)
-        self.configure([join, *self.by_both_ends()], stop=DURABLE, driver={"durability": "state"})
+        driver = {"durability": "state", "partitioner": "auto"}
+        self.configure([join, *self.by_both_ends()], stop=DURABLE, driver=driver)
         journal = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
         tables = {**self.tables, "journal": journal, "sharding": {"quiet_period": "100ms"}}
         ports = free_ports(2)

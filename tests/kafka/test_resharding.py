@@ -225,7 +225,7 @@ class Advice(RoundsCase, ReshardingCase):
         self.host.wait_equal([0, 1, 2], lambda: self.rounds_of("5"), "the rounds")
 
     def test_reordered_records_are_reported_and_a_rebuild_with_one_shard_orders_them(self):
-        self.prepare(4)
+        self.prepare(4, partitioner="auto")
         self.send(100)
         self.grow(6)
         self.send(2)
