@@ -104,7 +104,7 @@ void describe(Fields& fields, SourceTimeStatus& source) {
       .counter("shoal_source_no_time_records_total");
   fields.add("future_total", source.future_total, "Records whose time was over a minute ahead of the clock.")
       .counter("shoal_source_future_records_total");
-  fields.add("idle_partitions", source.idle_partitions, "Partitions whose watermark follows the clock.")
+  fields.add("idle_partitions", source.idle_partitions, "Partitions that have been silent for `idle_after`.")
       .gauge("shoal_source_idle_partitions");
   fields.add("aligned_partitions", source.aligned_partitions, "Partitions that alignment has paused.")
       .gauge("shoal_source_aligned_partitions");

@@ -71,8 +71,8 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "alignment_stuck", .next_step = "remove what holds that watermark"},
     {.code = "late_records",
      .next_step =
-         "raise the source's lateness to its disorder; if producers were down, raise its idle_after, or set "
-         "idle_partitions = \"exclude\"; the late records are dead letters",
+         "raise the source's lateness to its disorder; if producers were down, raise its idle_after, or "
+         "replace idle_partitions = \"clock\" by \"exclude\"; the late records are dead letters",
      .command = "shoal dead-letters --type {type} --reason late"},
     {.code = "no_time_records",
      .cause = "their time is missing or negative, so they are dead letters",

@@ -299,7 +299,7 @@ struct SourceTime {
   // After this much silence, a fully read partition is idle; nullopt means never.
   std::optional<std::int64_t> idle_after_ms{};
   LateRecords late_records = LateRecords::refuse;
-  IdlePartitions idle_partitions = IdlePartitions::clock;
+  IdlePartitions idle_partitions = IdlePartitions::exclude;
 };
 
 struct Source {

@@ -25,11 +25,9 @@ void check_source_time(const Config& config, const Source& source, const Origin&
                       "`idle_after`, or feed another type",
                       source.type));
     }
-    for (const auto& [key, is_set] :
-         {std::pair{"lateness", source.has_lateness},
-          {"idle_after", source.has_idle_after},
-          {"idle_partitions", source.time.idle_partitions != IdlePartitions::clock},
-          {"late_records", source.time.late_records == LateRecords::run}}) {
+    for (const auto& [key, is_set] : {std::pair{"lateness", source.has_lateness},
+                                      {"idle_after", source.has_idle_after},
+                                      {"late_records", source.time.late_records == LateRecords::run}}) {
       if (is_set) report(fmt::format(R"(has `{}`, but no `time`: set time = "timestamp" or "message")", key));
     }
     return;
@@ -42,10 +40,7 @@ void check_source_time(const Config& config, const Source& source, const Origin&
   if (!source.has_idle_after) {
     report(
         "has `time`, but no `idle_after`: set it to how long a silent partition may delay the results, such "
-        "as \"5m\", or to \"never\". Its watermark then follows the clock, so the last windows close on a "
-        "quiet topic, but the backlog of producers that were all down for longer is late. With "
-        "idle_partitions = \"exclude\", only the other partitions advance the watermark, so that backlog "
-        "counts, but a quiet topic keeps its windows open");
+        "as \"5m\", or to \"never\". Afterwards, the other partitions advance the watermark without it");
   }
   if (source.joins_group())
     report("has `time`, so its partitions must follow their shards: remove assignment = \"group\"");

@@ -42,7 +42,10 @@ class WindowRuns(Runs):
         self.module = str(self.build / "modules" / f"window_{job}_bench.so")
         tables = self.tables("first", topic, {"out": out}, durability="state")
         (source,) = tables["sources"]
-        source |= {"message": "event", **({"time": "message", **times} if times else {})}
+        source |= {
+            "message": "event",
+            **({"time": "message", "idle_partitions": "clock", **times} if times else {}),
+        }
         if job in ("stages", "rekey"):
             tables["types.second"] = {"durability": "state", "shards": PARTITIONS, "upstream": ["first"]}
         if job == "rekey":

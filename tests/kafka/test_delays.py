@@ -95,7 +95,7 @@ class Delays(HostCase):
         topics.produce(self.bootstrap, self.topic, records)
 
     def start_cluster(self, idle_after, journal):
-        changes = {"topics": [self.topic], "idle_after": idle_after}
+        changes = {"topics": [self.topic], "idle_after": idle_after, "idle_partitions": "clock"}
         tables = {
             "kafka": {"bootstrap_servers": self.bootstrap},
             "modules": [{"path": MODULE}],

@@ -34,6 +34,7 @@ class HeldWatermarks(HostCase):
         topics.create(self.bootstrap, {topic: PARTITIONS})
         self.source = {"name": topic, "topics": [topic], "group": topic, "type": "first", "message": "event"}
         self.source |= {"time": "message", "lateness": f"{LATENESS_MS}ms", "idle_after": idle_after}
+        self.source["idle_partitions"] = "clock"
         durable = {"durability": "state", "shards": PARTITIONS}
         self.tables = shoal_host.configuration(self.bootstrap, str(MODULES / "held.so"), self.source, {}) | {
             "journal": {"log": "kafka", "kafka_topic_prefix": f"{topic}-log-"},

@@ -39,8 +39,8 @@ class PartitionWatermarks(HostCase):
         self.tables["journal"] = {"lease": "100ms", "directory": directory}
         self.producer = topics.producer(self.bootstrap)
 
-    def start(self):
-        self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2)).start_ready()
+    def start(self, **node):
+        self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2, **node)).start_ready()
 
     def crash(self):
         self.host.kill()
@@ -210,7 +210,7 @@ class PartitionWatermarks(HostCase):
         self.expect(3, closed=1)
 
     def test_idleness_closes_the_last_window_and_survives_a_crash(self):
-        self.prepare(2, idle_after="1s", time="timestamp")
+        self.prepare(2, idle_after="1s", idle_partitions="clock", time="timestamp")
         began_ms = now_ms()
         self.send(0, 0, [began_ms - 5_000])
         self.start()
@@ -223,7 +223,7 @@ class PartitionWatermarks(HostCase):
         self.expect_letters((0, "late"))
 
     def test_an_excluded_partition_follows_the_others_and_no_backlog_is_late(self):
-        self.prepare(2, shards=1, idle_after="1s", idle_partitions="exclude")
+        self.prepare(2, shards=1, idle_after="1s")
         self.send(0, 0, [5_000, 100_000])
         self.start()
         self.expect(0, closed=1)
@@ -235,8 +235,24 @@ class PartitionWatermarks(HostCase):
         self.expect(0, timed=4, closed=3)
         self.expect_letters()
 
-    def test_an_open_transaction_is_not_idleness(self):
+    def test_why_names_the_windows_of_a_quiet_topic_and_its_advice_closes_them(self):
         self.prepare(2, idle_after="1s")
+        self.send(0, 0, [5_000])
+        self.start(progress_warning="1s")
+
+        def why():
+            return " ".join(self.host.shoal("why")[1].split())
+
+        self.host.wait(lambda: "wait for input" in why(), why, every=0.2)
+        self.assertIn('idle_partitions = "clock" in source in', why())
+        self.expect(0, timed=1, closed=0)
+        self.source["idle_partitions"] = "clock"
+        self.host.apply(shoal_host.application_of(self.tables))
+        self.expect(0, closed=1)
+        self.host.wait(lambda: "wait for input" not in why(), why, every=0.2)
+
+    def test_an_open_transaction_is_not_idleness(self):
+        self.prepare(2, idle_after="1s", idle_partitions="clock")
         settings = {"transactional.id": self.topic, "transaction.timeout.ms": 600_000}
         self.producer = confluent_kafka.Producer({"bootstrap.servers": self.bootstrap, **settings})
         self.producer.init_transactions()
@@ -249,7 +265,7 @@ class PartitionWatermarks(HostCase):
         self.expect(0, timed=1, closed=1)
 
     def test_neither_an_outage_nor_a_pause_is_idleness(self):
-        self.prepare(1, idle_after="1s")
+        self.prepare(1, idle_after="1s", idle_partitions="clock")
         self.start()
         self.addCleanup(self.broker.resume)
         pause = [lambda verb=verb: self.command("source", verb, "in") for verb in ("pause", "resume")]

@@ -42,6 +42,7 @@ TimePlan::TimePlan(Chance& chance)
       growth_ms(start_ms + draw_ms(chance, 3'000)),
       takes_behind(growth_ms % 4 != 0) {  // another draw would change the seeds that have found bugs
   time.kind = chance.once_in(3) ? config::RecordTime::timestamp : config::RecordTime::message;
+  time.idle_partitions = config::IdlePartitions::clock;
   time.lateness_ms = 100 * draw_ms(chance, 4);
   if (chance.once_in(3)) time.late_records = config::LateRecords::run;
   if (chance.once_in(2)) time.idle_after_ms = delay_ms_max + jitter_ms_max;  // which makes no record late

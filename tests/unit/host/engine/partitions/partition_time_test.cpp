@@ -19,6 +19,7 @@ class PartitionTimeTest : public testing::Test {
   void start(const config::SourceTime& rules) {
     SourcePlan source;
     source.time = rules;
+    source.time.idle_partitions = config::IdlePartitions::clock;
     source.ahead_records_max = 3;
     time_.emplace(source, std::make_shared<PartitionWatermark>(Offset{0}, -1), counters_);
   }

@@ -37,6 +37,15 @@ TEST(WatermarkCause, TimestampsBelowTheWatermarkAreReported) {
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::waiting);
 }
 
+TEST(WatermarkCause, AnIdlePartitionIsReportedOnlyIfAnAlarmWaitsForInput) {
+  PartitionEvidence partition{.name = "fares/3", .watermark_ms = 0, .is_idle = true};
+  EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::normal);
+  partition.alarm_ms = 60'000;
+  EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::waiting);
+  partition.rules.idle_partitions = config::IdlePartitions::clock;
+  EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::normal);
+}
+
 TEST(WatermarkCause, AlarmsAndTellsAreStuckOnlyWithoutProgress) {
   HoldWatch watch;
   const auto state_at = [&watch](std::int64_t now_ms, const engine::OutputHold& hold) {
