@@ -184,7 +184,6 @@ struct TypeCounters {
   std::atomic<std::uint64_t> rows{0};
   std::atomic<std::uint64_t> row_bytes{0};
   ShownText large_states;
-  ShownText lost_timer;  // the name of one, as of the last tick
   // The next four are as of the last tick, too.
   std::atomic<std::uint64_t> memory_bytes{0};           // see Shard::memory_bytes; it includes standbys
   std::atomic<std::uint64_t> resident_row_bytes{0};     // the part of `row_bytes` that has no store to go to

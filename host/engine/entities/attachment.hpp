@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -45,8 +46,8 @@ struct EntityTimer {
   std::uint32_t continuation_id = 0;
   std::string payload;
   TimerId due;
-  std::chrono::milliseconds delay{0};  // the delay as originally requested
-  std::int64_t awaited_ms = 0;         // the Unix time of a one-shot timer that input has set; otherwise 0
+  std::chrono::milliseconds delay{0};           // the delay as originally requested
+  std::optional<std::int64_t> stored_due_ms{};  // in Unix time, if the shard's Reminders have the timer too
 };
 
 // Receives the entity's state for inspection. The callback is called once, on the lane.

@@ -430,7 +430,6 @@ void EntityLife::unload(Turn& turn, Entity& entity) {
 // next record.
 void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason) {
   turn.entity().type = &context_.type_of(entity);
-  if (reason != SHOAL_STOP_REASON_STOPPED) note_lost_timers(entity);
   if (context_.journal) {
     context_.direct_outputs(turn);
     turn.durable()->drop_record();
@@ -446,6 +445,8 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
     if (capture) context_.shared_state->watches.end(*capture);
   }
   if (context_.journal) {
+    if (reason == SHOAL_STOP_REASON_STOPPED && context_.type_of(entity).behaviour.takes_timers())
+      turn.durable()->cancel_timers(entity.id());
     if (record(turn, entity) != SHOAL_STATUS_OK) {
       if (turn.sends()) turn.roll_back_to(turn.sending_from());
       spdlog::error("type {} entity {}: the outputs of the entity's final turn are lost: {}",

@@ -144,9 +144,6 @@ class EntityLife {
   // Runs the last turn and destroys the object.
   void last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
   void destroy_object(Entity& entity);
-  void note_lost_timers(const Entity& entity) const {
-    if (const Attachment* attachment = entities_.attachment_of(entity)) timers_.note_losses(*attachment);
-  }
   // Cancels the entity's timers, and those of its turns that no message triggered and that are still waiting
   // for a pool thread.
   void cancel_own_turns(Attachment& attachment) const;

@@ -115,7 +115,6 @@ void ShardStop::discard_all(const DropWaiting& drop) {
 }
 
 void ShardStop::discard(Entity& entity, const DropWaiting& drop) {
-  life_.note_lost_timers(entity);
   if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop);
   if (entities_.is_made(entity)) life_.destroy_object(entity);
   life_.erase(entity);

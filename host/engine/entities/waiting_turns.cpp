@@ -17,9 +17,9 @@ namespace {
 bool is_obsolete(const ShardContext& context, const Entity& entity, const OwnedInput& queued) {
   const ScheduledTurn* scheduled = queued->scheduled();
   if (scheduled == nullptr || !scheduled->is_durable()) return false;
-  const auto current = context.journal->reminders().find(entity.id(), scheduled->name);
+  const auto current = context.journal->reminders().find(entity.id(), scheduled->reminder_name());
   std::string content;
-  if (scheduled->phase == SHOAL_PHASE_REMINDER)
+  if (scheduled->phase != SHOAL_PHASE_ALARM)
     append_content({scheduled->interval_ms, scheduled->continuation_id, scheduled->payload}, content);
   return !current || current->due_ms != scheduled->due_ms || current->content != content;
 }

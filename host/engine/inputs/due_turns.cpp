@@ -14,7 +14,6 @@ namespace {
 constexpr std::size_t reminders_at_once = 1'024;
 constexpr std::size_t erased_rows_freed_a_tick = 32'768;
 constexpr std::uint64_t ticks_a_second = 10;
-constexpr std::uint64_t lost_timer_warning_ms = 24 * 3'600'000;  // after the timer was due
 
 }  // namespace
 
@@ -146,27 +145,12 @@ void DueTurns::publish_reordered(const LaneType& type) {
   type.plan.counters->reordered_in_logs.store(reordered, std::memory_order_relaxed);
 }
 
-void DueTurns::publish_lost_timers(const LaneType& type) const {
-  const auto now_ms = static_cast<std::uint64_t>((ctx_.steady_ns() + ctx_.wall_clock_ahead_ns) / ns_per_ms);
-  std::string name;
-  type.for_each_shard([&](const Shard& shard) {
-    Annotations& annotations = shard.journal()->annotations();
-    const Annotations::Values& lost = annotations.of(Annotations::Kind::lost_timer);
-    if (!shard.is_open() || lost.empty()) return;
-    name = lost.begin()->first;
-    if (lost.begin()->second + lost_timer_warning_ms < now_ms)
-      annotations.set({Annotations::Kind::lost_timer, name, 0});
-  });
-  type.plan.counters->lost_timer.show(std::move(name));
-}
-
 void DueTurns::show() const {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters != nullptr && type.plan.policy.has_workers) publish_workers(type);
     if (type.plan.counters != nullptr) publish_waiting_entities(type);
     if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none) continue;
     publish_reordered(type);
-    publish_lost_timers(type);
     std::uint64_t reminders = 0;
     std::uint64_t rows = 0;
     std::uint64_t row_bytes = 0;

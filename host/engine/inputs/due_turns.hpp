@@ -42,7 +42,6 @@ class DueTurns {
   void start_worker(Shard& shard, std::string_view id);
   void publish_workers(const LaneType& type) const;
   static void publish_reordered(const LaneType& type);
-  void publish_lost_timers(const LaneType& type) const;
 
   LaneContext& ctx_;
   Outflow& outflow_;

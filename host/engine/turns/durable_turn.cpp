@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "host/engine/shard_tables/stored_timers.hpp"
 #include "host/engine/turns/state_audit.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/bytes.hpp"
@@ -51,6 +52,28 @@ shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_v
   if (!has_capacity(entity.size() + name.size())) return SHOAL_STATUS_TOO_LARGE;
   change_reminder(entity, {name, journal::reminder_cancelled, {}});
   return SHOAL_STATUS_OK;
+}
+
+shoal_status DurableTurn::set_timer(std::string_view entity, const shoal_timer& timer, std::int64_t due_ms) {
+  const std::string name = reminder_of_timer(to_view(timer.name));
+  return set_reminder(entity, {sizeof(shoal_reminder), 0, to_bytes(name), due_ms, 0, timer.continuation});
+}
+
+shoal_status DurableTurn::cancel_timer(std::string_view entity, std::string_view name) {
+  const std::string stored = reminder_of_timer(name);
+  const auto last = std::find_if(changes_.rbegin(), changes_.rend(), [&](const Change& change) {
+    return view(change.at, change.name_size) == stored;
+  });
+  const bool exists = last == changes_.rend() ? context_.reminders->find(entity, stored).has_value()
+                                              : last->due_ms != journal::reminder_cancelled;
+  return exists ? cancel_reminder(entity, stored) : shoal_status{SHOAL_STATUS_OK};
+}
+
+void DurableTurn::cancel_timers(std::string_view entity) {
+  const auto cancel = [&](const ReminderChange& reminder) {
+    return is_stored_timer(reminder.name) && cancel_reminder(entity, reminder.name) == SHOAL_STATUS_OK;
+  };
+  context_.reminders->for_each_of(entity, cancel, stored_timer_prefix);
 }
 
 void DurableTurn::set_alarm(std::string_view entity, std::int64_t time_ms) {

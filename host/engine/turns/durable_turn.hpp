@@ -125,6 +125,11 @@ class DurableTurn {
   // Reminders and rows. The first two functions return TOO_LARGE if the turn would exceed its limit.
   shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder);
   shoal_status cancel_reminder(std::string_view entity, std::string_view name);
+  // Likewise for a stored timer. Cancelling one that does not exist logs nothing.
+  shoal_status set_timer(std::string_view entity, const shoal_timer& timer, std::int64_t due_ms);
+  shoal_status cancel_timer(std::string_view entity, std::string_view name);
+  // Cancels the timers that earlier turns have stored, as far as the turn's limit allows.
+  void cancel_timers(std::string_view entity);
   // Buffers the entity's alarm, unless it has one that is no later.
   void set_alarm(std::string_view entity, std::int64_t time_ms);
   // Buffers a change without checking limits.

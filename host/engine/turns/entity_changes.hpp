@@ -20,8 +20,7 @@ struct TimerChange {
   std::chrono::milliseconds interval{0};
   std::uint32_t continuation_id = 0;
   std::string payload;
-  // Neither a constructor nor another timer has set it, so nothing would set it again.
-  bool is_for_input = false;
+  std::optional<std::int64_t> stored_due_ms{};  // in Unix time, if the turn has also stored the timer
 };
 
 // A reply to an earlier, deduplicated request, which the entity sends by using that request's reply token.

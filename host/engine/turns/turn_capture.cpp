@@ -192,8 +192,8 @@ void TurnCapture::add_logged(const DurableTurn& durable, const modules::EntityTy
   }
   // The first change of a reminder's turn is the host's, which cancels or reschedules that reminder.
   for (std::size_t index = durable.has_fired_reminder() ? 1 : 0; index < durable.reminders(); ++index) {
-    if (!admits_effect()) continue;
     const ReminderChange change = durable.reminder(index);
+    if (is_stored_timer(change.name) || !admits_effect()) continue;  // `add_changes` shows timers
     if (change.due_ms == journal::reminder_cancelled) {
       add({"cancel_reminder", std::string(change.name)});
     } else if (change.name == alarm_name) {

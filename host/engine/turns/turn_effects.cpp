@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/engine/shard_tables/stored_timers.hpp"
 #include "host/engine/turns/emit_converter.hpp"
 #include "host/engine/turns/topic_retention.hpp"
 #include "host/engine/turns/turn_timing.hpp"
@@ -140,6 +141,20 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
+  // Stores a durable entity's timer, or else cancels the stored one that it replaces. A one-shot timer that
+  // is not stored and sets itself again stays in memory, because a constructor restarts that chain.
+  static shoal_status store_timer(const Turn& turn, const shoal_timer& timer, TimerChange& change) {
+    if (turn.durable_ == nullptr || turn.abi_.phase == SHOAL_PHASE_CONSTRUCT) return SHOAL_STATUS_OK;
+    const std::string_view entity = to_view(turn.abi_.entity_id);
+    const ScheduledTurn* cause = turn.input().scheduled();
+    const bool is_chained =
+        cause != nullptr && !cause->is_durable() && cause->interval_ms == 0 && cause->name == change.name;
+    if (timer.interval_ms != 0 || is_chained || cluster::active_version() < stored_timers_version)
+      return turn.durable_->cancel_timer(entity, change.name);
+    change.stored_due_ms = turn.abi_.now_ns / ns_per_ms + change.delay.count();
+    return turn.durable_->set_timer(entity, timer, *change.stored_due_ms);
+  }
+
   static shoal_status set_timer(const shoal_turn* abi, const shoal_timer* timer) {
     if (!legal(abi, SHOAL_EFFECT_SET_TIMER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
@@ -152,17 +167,23 @@ struct TurnEffects {
       return SHOAL_STATUS_TOO_LARGE;
     }
     if (turn.entity_.timers_full) return SHOAL_STATUS_OVERLOADED;
-    turn.change().timers.push_back({std::string(to_view(timer->name)), false,
-                                    std::chrono::milliseconds(timer->delay_ms),
-                                    std::chrono::milliseconds(timer->interval_ms), timer->continuation.id,
-                                    std::string(to_view(timer->continuation.payload)),
-                                    abi->phase != SHOAL_PHASE_CONSTRUCT && abi->phase != SHOAL_PHASE_TIMER});
-    return SHOAL_STATUS_OK;
+    TimerChange change{.name = std::string(to_view(timer->name)),
+                       .delay = std::chrono::milliseconds(timer->delay_ms),
+                       .interval = std::chrono::milliseconds(timer->interval_ms),
+                       .continuation_id = timer->continuation.id,
+                       .payload = std::string(to_view(timer->continuation.payload))};
+    const shoal_status status = store_timer(turn, *timer, change);
+    if (status == SHOAL_STATUS_OK) turn.change().timers.push_back(std::move(change));
+    return status;
   }
 
   static shoal_status cancel_timer(const shoal_turn* abi, shoal_bytes name) {
     if (!legal(abi, SHOAL_EFFECT_CANCEL_TIMER)) return SHOAL_STATUS_WRONG_PHASE;
     if (!is_timer_name(name)) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (DurableTurn* durable = of(abi).durable_) {
+      const shoal_status status = durable->cancel_timer(to_view(abi->entity_id), to_view(name));
+      if (status != SHOAL_STATUS_OK) return status;
+    }
     TimerChange change;
     change.name = to_view(name);
     change.cancels = true;
@@ -206,6 +227,12 @@ struct TurnEffects {
     return turn.durable_->persist(turn.abi_, event_index, event);
   }
 
+  [[gnu::noinline]] static shoal_status refuse_reminder_name(Turn& turn) {
+    turn.explain_refusal("names that begin with '" + std::string(stored_timer_prefix) +
+                         "' are reserved for timers: choose another one");
+    return SHOAL_STATUS_INVALID_ARGUMENT;
+  }
+
   static shoal_status set_reminder(const shoal_turn* abi, const shoal_reminder* reminder) {
     if (!legal(abi, SHOAL_EFFECT_SET_REMINDER)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
@@ -214,6 +241,7 @@ struct TurnEffects {
                           reminder->due_ms >= 0 && reminder->interval_ms <= reminder_interval_ms_max &&
                           turn.entity_.type->behaviour.takes_reminders();
     if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (is_stored_timer(to_view(reminder->name))) return refuse_reminder_name(turn);
     if (reminder->continuation.payload.size > continuation_bytes_max) return SHOAL_STATUS_TOO_LARGE;
     return turn.durable_->set_reminder(to_view(abi->entity_id), *reminder);
   }
@@ -223,6 +251,7 @@ struct TurnEffects {
     Turn& turn = of(abi);
     if (turn.durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
     if (!is_timer_name(name)) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (is_stored_timer(to_view(name))) return refuse_reminder_name(turn);
     return turn.durable_->cancel_reminder(to_view(abi->entity_id), to_view(name));
   }
 

@@ -32,18 +32,6 @@ void add_request_window_warning(const engine::OpenType& type, std::vector<manage
                     .type = type.name});
 }
 
-void add_lost_timers(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
-  for (const auto& counters : type.counters) {
-    const std::string name = counters->lost_timer.text();
-    if (name.empty()) continue;
-    return issues.push_back(
-        {.code = "timers_lost",
-         .message = fmt::format("type {} is durable, but has lost the one-shot timer '{}'", type.name,
-                                management::percent_encode(name)),
-         .type = type.name});
-  }
-}
-
 // `resident_bytes` is the memory of the host's rows and reminders that cannot be evicted.
 void add_row_warnings(const engine::OpenType& type, std::uint64_t resident_bytes,
                       std::vector<management::HealthIssue>& issues) {
@@ -135,7 +123,6 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
                       .type = type.name});
   }
   add_waiting_entities(type, issues);
-  add_lost_timers(type, issues);
   if (type.sum(&engine::TypeCounters::state_outside_events) > 0) {
     issues.push_back({.code = "state_outside_events",
                       .message = fmt::format(

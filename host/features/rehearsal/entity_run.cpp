@@ -410,6 +410,7 @@ void EntityRun::observe_log(Observation& seen) const {
   }
   for (std::size_t index = 0; index < durable_.reminders(); ++index) {
     const engine::ReminderChange change = durable_.reminder(index);
+    if (engine::is_stored_timer(change.name)) continue;  // `observe_changes` has seen it
     if (change.name == engine::alarm_name) {
       seen["alarm_ms"].push_back({{"", as_json(change.due_ms)}});
       continue;

@@ -49,13 +49,18 @@ class Reminders(unittest.TestCase):
         host.start_ready()
         self.wait_for(host, "a", sum=5, changes=1)
 
-    def test_a_lost_timer_is_reported_after_the_restart(self):
+    def test_a_one_shot_timer_fires_once_after_a_kill(self):
         host = self.start_host()
-        self.remind(host, "a", "tea", 600_000, 1, then="timers")
-        self.assertEqual(0, host.stop())
-        host.start_ready()
-        why = host.wait(lambda: "timers_lost" in (out := host.shoal("why")[1]) and out, "the warning")
-        self.assertEqual((True, False), ("'flush'" in why, "'ahead'" in why), why)
+        body = {"name": "tea", "in_ms": SOON_MS, "by": 5, "count": 0, "then": "timers"}
+        self.assertEqual(200, host.ask("pad", "a", "remind", body)[0])
+        self.assertIn("reminder shoal.timer.flush: due", host.shoal("entity", "show", "pad", "a")[1])
+        for _ in range(2):
+            host.kill()
+            host.start_ready()
+            host.wait_equal(
+                {"sum": 5, "changes": 1}, lambda: host.ask("pad", "a", "look", {})[1], "the timer"
+            )
+            self.assertNotIn("shoal.timer", host.shoal("entity", "show", "pad", "a")[1])
 
     def test_one_whose_time_has_passed_while_no_host_ran_comes_and_wakes_its_entity(self):
         host = self.start_host()

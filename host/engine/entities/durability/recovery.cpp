@@ -49,7 +49,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record) {
   } else if (const auto* watermarks = std::get_if<Watermarks>(&record.body)) {
     journal.watermarks().replay(*watermarks);
   } else if (const auto* annotation = std::get_if<journal::Annotation>(&record.body)) {
-    journal.annotations().replay(*annotation);
+    // Only hosts of 0.3.0 and earlier note lost timers.
+    if (annotation->kind != Annotations::Kind::lost_timer) journal.annotations().replay(*annotation);
   }
 }
 

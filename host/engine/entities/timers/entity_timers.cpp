@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/engine/messages/lane_clock.hpp"
-
 namespace shoal::engine {
 
 namespace {
@@ -28,21 +26,19 @@ void EntityTimers::change(const Turn& turn, const Entity& entity, Attachment& at
   const auto due = add(entity, turn.steady_now_ns() + to_ns(wanted.delay));
   if (!due) return;
   attachment.timers.push_back({std::move(wanted.name), wanted.interval, wanted.continuation_id,
-                               std::move(wanted.payload), *due, wanted.delay});
-  if (wanted.is_for_input && wanted.interval.count() == 0)
-    attachment.timers.back().awaited_ms = turn.abi()->now_ns / ns_per_ms + wanted.delay.count();
+                               std::move(wanted.payload), *due, wanted.delay, wanted.stored_due_ms});
 }
 
-void EntityTimers::note_losses(const Attachment& attachment) const {
-  constexpr std::size_t names_max = 4;
-  if (attachment.timers.empty() || !context_.journal || !context_.is_open()) return;
-  Annotations& annotations = context_.journal->annotations();
-  for (const EntityTimer& timer : attachment.timers) {
-    const Annotations::Values& known = annotations.of(Annotations::Kind::lost_timer);
-    if (timer.awaited_ms > 0 && known.size() < names_max && !known.contains(timer.name))
-      annotations.set(
-          {Annotations::Kind::lost_timer, timer.name, static_cast<std::uint64_t>(timer.awaited_ms)});
-  }
+void EntityTimers::drop_replaced(Turn& turn, Attachment* attachment, std::string_view name) const {
+  const auto is_replaced = [name](const auto& timer) {
+    return timer.name == name && timer.interval.count() == 0;
+  };
+  std::erase_if(turn.changes().timers, is_replaced);
+  if (attachment == nullptr) return;
+  const auto found = std::ranges::find_if(attachment->timers, is_replaced);
+  if (found == attachment->timers.end()) return;
+  context_.shared_state->timers.cancel(found->due);
+  attachment->timers.erase(found);
 }
 
 void EntityTimers::set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,

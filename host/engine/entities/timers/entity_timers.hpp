@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "host/engine/entities/shard_context.hpp"
 
@@ -30,9 +31,9 @@ class EntityTimers {
   void cancel_retry(Attachment& attachment) const;
   void cancel_mode_end(Attachment& attachment) const;
   void cancel_all(Attachment& attachment) const;
-  // Called when the entity leaves memory without having stopped itself. A durable shard remembers the names
-  // of a few timers that are lost, for `shoal why`.
-  void note_losses(const Attachment& attachment) const;
+  // Called in the turn of a stored timer that is not in memory. That timer had replaced the constructor's
+  // one-shot timer with this name, which a later incarnation has set again. `attachment` may be null.
+  void drop_replaced(Turn& turn, Attachment* attachment, std::string_view name) const;
   // Adopts the timers and the receive timeout that the constructor set when the entity moved to another
   // module version. A timer with unchanged settings keeps its due time.
   void merge(Turn& constructed, const Entity& entity, Attachment& attachment) const;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "host/engine/entities/handler_call.hpp"
+#include "host/engine/messages/lane_clock.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
@@ -109,17 +110,41 @@ TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, co
   if (due.id == attachment.mode_due) return end_mode(turn, entity, attachment);
   std::optional<EntityTimer> named = timers_.take_named(turn, entity, attachment, due.id);
   if (!named) return {};
-  context_.begin(turn, SHOAL_PHASE_TIMER, entity);
   if (!context_.type_of(entity).behaviour.takes_timers()) {
+    if (named->stored_due_ms) return {};  // Wakeups drops and reports it
+    context_.begin(turn, SHOAL_PHASE_TIMER, entity);
     TimerChange cancel;
     cancel.name = named->name;
     cancel.cancels = true;
     timers_.change(turn, entity, attachment, cancel);
     return life_.unhandled(turn, entity, false, "on_timer");
   }
-  return run_scheduled(
-      turn, entity,
-      {SHOAL_PHASE_TIMER, std::move(named->name), named->continuation_id, std::move(named->payload)});
+  named_ = {.phase = SHOAL_PHASE_TIMER,
+            .name = std::move(named->name),
+            .continuation_id = named->continuation_id,
+            .payload = std::move(named->payload),
+            .due_ms = named->stored_due_ms.value_or(0),
+            .interval_ms = static_cast<std::uint64_t>(named->interval.count()),
+            .is_stored = named->stored_due_ms.has_value()};
+  if (context_.journal) return fire_durable(turn, entity);
+  context_.begin(turn, SHOAL_PHASE_TIMER, entity);
+  return run_scheduled(turn, entity, named_);
+}
+
+// The turn of a stored timer removes its reminder. If the turn fails, Wakeups retries it.
+TurnResult OwnTurns::fire_durable(Turn& turn, Entity& entity) {
+  context_.begin(turn, {entity.id(), &named_});
+  if (!named_.is_stored) return run_scheduled(turn, entity, named_);
+  const Reminders::Due due{std::string(entity.id()), named_.reminder_name(), named_.due_ms, {}};
+  const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
+  context_.journal->reminder_fires(due, now_ms);
+  const TurnResult result = run_scheduled(turn, entity, named_);
+  if (result.reason != DeadLetterReason::none) {
+    context_.journal->reminders().pause(due, now_ms);
+  } else if (!result.retained) {
+    context_.memory->reminder_ran();
+  }
+  return result;
 }
 
 TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment) {

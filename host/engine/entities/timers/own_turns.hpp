@@ -33,6 +33,7 @@ class OwnTurns {
  private:
   void enter(Turn& turn, Entity& entity) const;
   TurnResult run_scheduled(Turn& turn, Entity& entity, const ScheduledTurn& scheduled);
+  TurnResult fire_durable(Turn& turn, Entity& entity);
   TurnResult fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment);
   TurnResult end_mode(Turn& turn, Entity& entity, Attachment& attachment);
   void note_stop_timeout(const Entity& entity) const;
@@ -42,6 +43,7 @@ class OwnTurns {
   const EntityTimers& timers_;
   const WaitingTurns& waiting_;
   EntityLife& life_;
+  ScheduledTurn named_;  // the last named timer, to which the input of a durable turn points
 };
 
 }  // namespace shoal::engine

@@ -10,6 +10,7 @@
 
 #include "host/engine/entities/handler_call.hpp"
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/engine/shard_tables/stored_timers.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
@@ -20,17 +21,32 @@ constexpr std::int64_t retry_after_ms = 100;  // for an entity that could not ru
 constexpr std::size_t awaited_states_max = 1'024;
 constexpr std::int64_t state_timeout_ms = 1'000;  // a read is lost if its shard is recovered meanwhile
 
+shoal_phase phase_of(const Reminders::Due& due) {
+  if (due.name == alarm_name) return SHOAL_PHASE_ALARM;
+  return is_stored_timer(due.name) ? SHOAL_PHASE_TIMER : SHOAL_PHASE_REMINDER;
+}
+
+// Whether the reminder is a timer that is still running in memory. OwnTurns then fires it.
+bool runs_in_memory(const Attachment* attachment, const Reminders::Due& due) {
+  if (attachment == nullptr || !is_stored_timer(due.name)) return false;
+  return std::ranges::any_of(attachment->timers, [&due](const EntityTimer& timer) {
+    return timer.stored_due_ms == due.due_ms && timer.name == timer_of_reminder(due.name);
+  });
+}
+
 // Returns nullopt if the reminder's content cannot be decoded.
 std::optional<ScheduledTurn> scheduled_turn_of(const Reminders::Due& due) {
   if (due.name == alarm_name) return ScheduledTurn{.phase = SHOAL_PHASE_ALARM, .due_ms = due.due_ms};
   const auto content = read_content(due.content);
   if (!content) return std::nullopt;
-  return ScheduledTurn{.phase = SHOAL_PHASE_REMINDER,
-                       .name = due.name,
+  const bool is_timer = is_stored_timer(due.name);
+  return ScheduledTurn{.phase = phase_of(due),
+                       .name = is_timer ? std::string(timer_of_reminder(due.name)) : due.name,
                        .continuation_id = content->continuation_id,
                        .payload = std::string(content->payload),
                        .due_ms = due.due_ms,
-                       .interval_ms = content->interval_ms};
+                       .interval_ms = content->interval_ms,
+                       .is_stored = is_timer};
 }
 
 }  // namespace
@@ -56,6 +72,7 @@ void Wakeups::set_watermark(std::int64_t time_ms) const {
 // could be evicted again each time.
 bool Wakeups::has_to_wait(const Entity& entity, const Reminders::Due& due) const {
   const Attachment* attachment = entities_.attachment_of(entity);
+  if (runs_in_memory(attachment, due)) return true;
   if (!waiting_.has_to_wait(attachment)) return false;
   const bool is_running =
       attachment->mode == EntityMode::running || attachment->mode == EntityMode::replaying;
@@ -107,7 +124,8 @@ bool Wakeups::awaits_many_states(std::int64_t now_ms) const {
 }
 
 void Wakeups::fire_again(const Turn& turn, const ScheduledTurn& reminder) const {
-  Reminders::Due due{std::string(to_view(turn.abi()->entity_id)), reminder.name, reminder.due_ms, {}};
+  Reminders::Due due{
+      std::string(to_view(turn.abi()->entity_id)), reminder.reminder_name(), reminder.due_ms, {}};
   if (reminder.phase == SHOAL_PHASE_ALARM) {
     context_.shared_state->are_reminders_due = true;  // the turn may set another alarm below the watermark
   } else {
@@ -127,7 +145,7 @@ bool Wakeups::can_remind(const Reminders::Due& due) const {
 TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(due.entity);
   const bool is_alarm = due.name == alarm_name;
-  const shoal_phase phase = is_alarm ? SHOAL_PHASE_ALARM : SHOAL_PHASE_REMINDER;
+  const shoal_phase phase = phase_of(due);
   context_.begin(turn, {due.entity, OwnCall{phase, is_alarm ? due.due_ms : no_event_time}});
   if (context_.guard().is_parked(due.entity)) return {DeadLetterReason::parked};
   const bool is_new = entity == nullptr;
@@ -155,6 +173,14 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
   turn.enter(phase);
   const modules::EntityType& type = context_.type_of(*entity);
   if (is_alarm && !type.behaviour.takes_alarms()) return life_.unhandled(turn, *entity, is_new, "on_alarm");
+  if (phase == SHOAL_PHASE_TIMER) {
+    if (!type.behaviour.takes_timers()) {
+      const TurnResult dropped = life_.own_ended(turn, *entity, SHOAL_STATUS_OK);
+      if (dropped.reason != DeadLetterReason::none || dropped.retained) return dropped;
+      return turn.refuse(DeadLetterReason::unknown_message, "the module no longer has an `on_timer`");
+    }
+    EntityTimers(context_).drop_replaced(turn, entities_.attachment_of(*entity), timer_of_reminder(due.name));
+  }
   if (!scheduled || missing_handler(type, *scheduled) != nullptr) {
     turn.set_error(scheduled ? "the module no longer has an `on_reminder`"
                              : "the reminder's content cannot be decoded");

@@ -55,6 +55,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     entities/shard_test.cpp
     entities/timers/entity_timers_test.cpp
     entities/timers/own_turns_test.cpp
+    entities/timers/stored_timers_test.cpp
     entities/timers/wakeups_test.cpp
     entities/timers/worker_test.cpp
     entities/waiting_turns_test.cpp
