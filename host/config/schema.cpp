@@ -349,6 +349,11 @@ constexpr std::array all_keys = {
         .choices = authentications,
         .store = to_node<&Node::management_auth>,
         .doc = "Whether the management port requires a token from ingress.token_file."},
+    Key{.section = "node",
+        .name = "management_group",
+        .literal = "\"\"",
+        .store = to_node<&Node::management_group>,
+        .doc = "A local group whose members may use a port without tokens, like the host's user and root."},
     live_node_integer<&Node::shutdown_grace_ms>("shutdown_grace", "\"20s\"", 0, day_ms, "ms",
                                                 "How long a graceful shutdown may take before it is forced."),
     node_integer<&Node::latency_ms>(
