@@ -14,8 +14,7 @@
 namespace shoal::config {
 namespace {
 
-using Element = Document::Element;
-using Elements = std::vector<const Element*>;
+using Elements = std::vector<const Document::Element*>;
 using ElementKind = Document::Kind;
 
 // Shoal's own comment, which comes and goes with the key sha256.
@@ -23,7 +22,7 @@ constexpr std::string_view pin_comment = "  # remove this line to deploy a new b
 
 Elements elements_of(const Document& document, ElementKind kind) {
   Elements elements;
-  for (const Element& element : document.elements) {
+  for (const Document::Element& element : document.elements) {
     if (element.kind == kind) elements.push_back(&element);
   }
   return elements;
@@ -31,11 +30,12 @@ Elements elements_of(const Document& document, ElementKind kind) {
 
 // Those of `elements` that `other` lacks.
 Elements missing_in(const Document& other, Elements elements) {
-  std::erase_if(elements, [&](const Element* one) { return other.find(one->kind, one->name) != nullptr; });
+  std::erase_if(elements,
+                [&](const Document::Element* one) { return other.find(one->kind, one->name) != nullptr; });
   return elements;
 }
 
-Table table_of(const Element& element) {
+Table table_of(const Document::Element& element) {
   Result<Value> root = read_toml(to_toml(element), element.name);
   return root ? std::get<Table>(std::move(root).value().data) : Table();
 }
@@ -64,13 +64,13 @@ void edit_table(TomlEditor& editor, const TomlPath& path, const Table& from, con
 }
 
 void edit_types(TomlEditor& editor, const Document& from, const Document& to) {
-  for (const Element* type : elements_of(to, ElementKind::type)) {
-    const Element* before = from.find(type->kind, type->name);
+  for (const Document::Element* type : elements_of(to, ElementKind::type)) {
+    const Document::Element* before = from.find(type->kind, type->name);
     if (before == nullptr) editor.add_table({"types", type->name});
     edit_table(editor, {"types", type->name}, before != nullptr ? table_of(*before) : Table(),
                table_of(*type));
   }
-  for (const Element* type : missing_in(to, elements_of(from, ElementKind::type)))
+  for (const Document::Element* type : missing_in(to, elements_of(from, ElementKind::type)))
     editor.erase({"types", type->name});
 }
 
@@ -79,14 +79,14 @@ void edit_list(TomlEditor& editor, ElementKind kind, const Document& from, const
   const Elements listed = elements_of(from, kind);
   Elements added = missing_in(from, elements_of(to, kind));
   // A module is named by its path, so its new file looks like a removal and an addition.
-  const Element* successor = nullptr;
+  const Document::Element* successor = nullptr;
   if (kind == ElementKind::module && added.size() == 1 && missing_in(to, listed).size() == 1) {
     successor = added.front();
     added.clear();
   }
   std::size_t index = 0;
-  for (const Element* before : listed) {
-    const Element* after = to.find(kind, before->name);
+  for (const Document::Element* before : listed) {
+    const Document::Element* after = to.find(kind, before->name);
     if (after == nullptr) after = successor;
     if (after == nullptr) {
       editor.erase({list, std::to_string(index)});
@@ -94,7 +94,7 @@ void edit_list(TomlEditor& editor, ElementKind kind, const Document& from, const
       edit_table(editor, {list, std::to_string(index++)}, table_of(*before), table_of(*after));
     }
   }
-  for (const Element* element : added) {
+  for (const Document::Element* element : added) {
     const TomlPath path{list, std::to_string(index++)};
     const Table keys = table_of(*element);
     const std::string first = kind == ElementKind::module ? "path" : "name";
