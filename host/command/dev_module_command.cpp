@@ -362,6 +362,7 @@ class EditLoop {
     request.author = author_;
     request.dry_run = true;
     SHOAL_TRY(planned, upload_and_call(client_, files, endpoints::apply_application, request, pause_));
+    std::cout << granted_consents_text(planned.value) << std::flush;
     request.allowed = planned.value.missing_consents;
     request.allowed.emplace_back("failures");
     request.dry_run = false;

@@ -59,10 +59,10 @@ std::string changes_text(const std::vector<ApplicationChange>& changes, std::str
   return text;
 }
 
-std::string missing_consents_text(const management::ApplicationPlan& plan) {
+std::string consents_text(const management::ApplicationPlan& plan, std::string_view verb) {
   std::string text;
   for (const std::string& consent : plan.missing_consents) {
-    text += fmt::format("needs --allow {}\n", cell(consent));
+    text += fmt::format("{} {}\n", verb, cell(consent));
     for (const ApplicationChange& change : plan.changes) {
       for (std::size_t index = 0; index < std::min(change.consents.size(), change.losses.size()); ++index) {
         if (change.consents[index] == consent) text += fmt::format("  {}\n", cell(change.losses[index]));
@@ -98,7 +98,11 @@ std::string application_plan_text(const management::ApplicationPlan& plan) {
       fmt::format("revision {} -> {}\n", plan.from_revision, plan.to_revision) + changes_text(plan.changes);
   if (!plan.unchecked_members.empty())
     text += fmt::format("not validated by the unreachable members {}\n", cell(plan.unchecked_members));
-  return text + missing_consents_text(plan);
+  return text + consents_text(plan, "needs --allow");
+}
+
+std::string granted_consents_text(const management::ApplicationPlan& plan) {
+  return consents_text(plan, "allowing");
 }
 
 std::string consenting_command(std::vector<std::string> arguments, const std::vector<std::string>& consents) {

@@ -10,6 +10,8 @@ namespace shoal::command {
 
 // The revision numbers, a line for each change, and the missing consents with the losses that they accept.
 std::string application_plan_text(const management::ApplicationPlan& plan);
+// Reports that a command gives the missing consents by itself, with the losses that they accept.
+std::string granted_consents_text(const management::ApplicationPlan& plan);
 
 // Returns the command line that carries out a plan: `arguments` with the missing options, quoted for a shell.
 std::string consenting_command(std::vector<std::string> arguments, const std::vector<std::string>& consents);
