@@ -8,7 +8,7 @@ shoal_library(shoal_transport_frames
   SOURCES frame.cpp hello.cpp outbox.cpp session.cpp)
 
 shoal_library(shoal_transport_keys
-  SOURCES allow_list.cpp key_file.cpp keys.cpp)
+  SOURCES allow_list.cpp key_file.cpp keys.cpp shared_key.cpp socket_peer.cpp)
 target_link_libraries(shoal_transport_keys PRIVATE PkgConfig::LIBSODIUM)
 
 shoal_library(shoal_transport

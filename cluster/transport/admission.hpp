@@ -34,6 +34,7 @@ struct Caller {
 struct Speaker {
   std::shared_ptr<const Node> node;
   ReceivingSessions::Session session;  // the session that the node's last hello named
+  bool lacks_shared_key = false;       // it is accepted only until that key is required
   std::int64_t noted_ms = 0;           // when the node's last life sign was recorded
 };
 

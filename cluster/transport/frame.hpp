@@ -16,7 +16,16 @@
 
 namespace shoal::transport {
 
-enum class FrameKind : std::uint8_t { hello, welcome, refusal, messages, acknowledgement, ack_request };
+enum class FrameKind : std::uint8_t {
+  hello,
+  welcome,
+  refusal,
+  messages,
+  acknowledgement,
+  ack_request,
+  challenge,
+  keyed_hello
+};
 
 // The sequence number of a frame, counted from 1 for each channel of a sender's session (see session.hpp). 0
 // means that the frame has no number.

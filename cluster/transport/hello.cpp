@@ -9,8 +9,9 @@ namespace shoal::transport {
 namespace {
 
 // In the order of the alternatives of Greeting.
-constexpr std::array greeting_kinds{FrameKind::hello, FrameKind::welcome, FrameKind::refusal,
-                                    FrameKind::acknowledgement, FrameKind::ack_request};
+constexpr std::array greeting_kinds{FrameKind::hello,           FrameKind::welcome,     FrameKind::refusal,
+                                    FrameKind::acknowledgement, FrameKind::ack_request, FrameKind::challenge,
+                                    FrameKind::keyed_hello};
 // A sender continues from the number in a welcome, and must not overflow 64 bits.
 constexpr std::uint64_t frame_number_max = UINT64_MAX / 2;
 
@@ -54,15 +55,23 @@ Progresses read_progress(cluster::WireReader& reader) {
   return progress;
 }
 
+void put(cluster::WireWriter& writer, const Hello& hello) {
+  cluster::put_text(writer, hello.cluster_name);
+  put(writer, hello.from);
+  writer.put(hello.session.value);
+}
+
 Greeting read_fields(FrameKind kind, cluster::WireReader& reader) {
   if (kind == FrameKind::refusal) return Refusal{reader.text("reason")};
   if (kind == FrameKind::welcome) return Welcome{read_node(reader), read_progress(reader)};
   if (kind == FrameKind::acknowledgement) return Acknowledgement{read_progress(reader)};
   if (kind == FrameKind::ack_request) return AckRequest{};
+  if (kind == FrameKind::challenge) return Challenge{reader.text("proof")};
   Hello hello;
   hello.cluster_name = reader.text("cluster's name");
   hello.from = read_node(reader);
   hello.session = SessionId{reader.number<std::uint64_t>("session")};
+  if (kind == FrameKind::keyed_hello) return KeyedHello{hello, reader.text("proof")};
   return hello;
 }
 
@@ -74,9 +83,12 @@ std::string encode(const Greeting& greeting) {
   writer.put(static_cast<std::uint8_t>(greeting_kinds[greeting.index()]));
   writer.put(transport_version);
   if (const auto* hello = std::get_if<Hello>(&greeting)) {
-    cluster::put_text(writer, hello->cluster_name);
-    put(writer, hello->from);
-    writer.put(hello->session.value);
+    put(writer, *hello);
+  } else if (const auto* keyed = std::get_if<KeyedHello>(&greeting)) {
+    put(writer, keyed->hello);
+    cluster::put_text(writer, keyed->proof);
+  } else if (const auto* challenge = std::get_if<Challenge>(&greeting)) {
+    cluster::put_text(writer, challenge->proof);
   } else if (const auto* welcome = std::get_if<Welcome>(&greeting)) {
     put(writer, welcome->from);
     put(writer, welcome->progress);

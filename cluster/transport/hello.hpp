@@ -3,6 +3,8 @@
 // connector is the node that opens the connection, and the listener is the node that accepts it.
 //
 //   connector ── hello ────────────►  listener
+//             ◄─ challenge ─────────  only if both nodes have a shared key
+//             ── keyed hello ──────►  the reply to a challenge
 //             ◄─ welcome ───────────  messages are accepted from now on
 //             ◄─ acknowledgement ───  when frames were consumed, and in reply to an ack request
 //             ── ack request ──────►  periodically, while frames are unacknowledged
@@ -50,7 +52,14 @@ struct Acknowledgement {
   Progresses progress{};
 };
 struct AckRequest {};
-using Greeting = std::variant<Hello, Welcome, Refusal, Acknowledgement, AckRequest>;
+struct Challenge {
+  std::string proof;  // the listener's
+};
+struct KeyedHello {
+  Hello hello;
+  std::string proof;  // the connector's
+};
+using Greeting = std::variant<Hello, Welcome, Refusal, Acknowledgement, AckRequest, Challenge, KeyedHello>;
 
 // Requires: no text is longer than wire_text_bytes_max.
 std::string encode(const Greeting& greeting);

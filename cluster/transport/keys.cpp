@@ -20,6 +20,7 @@ constexpr mode_t others_mode = 0077;
 constexpr mode_t group_read_mode = 0040;
 
 static_assert(crypto_box_PUBLICKEYBYTES == key_bytes && crypto_box_SECRETKEYBYTES == key_bytes);
+static_assert(crypto_auth_KEYBYTES == key_bytes);
 
 using Bytes = std::array<std::uint8_t, key_bytes>;
 
@@ -50,6 +51,25 @@ KeyPair generate_key_pair() {
   KeyPair pair;
   ::crypto_box_keypair(pair.public_key.bytes.data(), pair.secret_key.bytes.data());
   return pair;
+}
+
+std::string random_hex() {
+  SHOAL_ASSERT(::sodium_init() >= 0);
+  Bytes bytes{};
+  ::randombytes_buf(bytes.data(), bytes.size());
+  return hex_of(bytes);
+}
+
+std::string authenticate(const SecretKey& key, std::string_view message) {
+  std::string code(crypto_auth_BYTES, '\0');
+  ::crypto_auth(reinterpret_cast<unsigned char*>(code.data()),
+                reinterpret_cast<const unsigned char*>(message.data()), message.size(), key.bytes.data());
+  return code;
+}
+
+bool is_authentic(const SecretKey& key, std::string_view message, std::string_view code) {
+  const std::string expected = authenticate(key, message);
+  return code.size() == expected.size() && ::sodium_memcmp(code.data(), expected.data(), code.size()) == 0;
 }
 
 std::string to_hex(const PublicKey& key) { return hex_of(key.bytes); }

@@ -41,6 +41,12 @@ struct KeyPair {
 
 KeyPair generate_key_pair();
 
+// Returns 32 random bytes as 64 lowercase digits.
+std::string random_hex();
+// Returns the message's authentication code (HMAC-SHA-512-256), or checks one in constant time.
+std::string authenticate(const SecretKey& key, std::string_view message);
+bool is_authentic(const SecretKey& key, std::string_view message, std::string_view code);
+
 std::string to_hex(const PublicKey& key);  // returns 64 lowercase digits
 std::optional<PublicKey> key_from_hex(std::string_view hex);
 

@@ -11,6 +11,7 @@
 #include "cluster/transport/keys.hpp"
 #include "cluster/transport/node.hpp"
 #include "cluster/transport/resolver.hpp"
+#include "cluster/transport/shared_key.hpp"
 
 namespace shoal::transport {
 
@@ -58,6 +59,7 @@ struct Options {
   Node self;         // if its address is empty, the bound address is used
   std::string cluster_name;
   std::optional<Security> security;
+  std::optional<SharedKey> shared_key;  // for TCP on loopback, instead of `security`
   Limits limits;
   LookUp look_up = look_up_host;
 };

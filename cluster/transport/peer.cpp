@@ -144,12 +144,15 @@ Result<void> Peer::connect(const std::vector<std::string>& addresses, std::int64
   }
   SHOAL_TRY(socket, shared_.zeromq.connector(shared_.bounds, own, other ? &*other : nullptr));
   SHOAL_TRY(monitor, socket.monitor());
+  std::string identity = options.shared_key ? SharedKey::new_identity() : "";
+  if (options.shared_key) socket.set_identity(identity);
   SHOAL_TRYV(socket.connect(endpoint_of(dialled_)));
   shared_.poller.add(socket.fd(), token_);
   shared_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
   const std::int64_t timeout_ms = options.limits.connect_ms + options.limits.handshake_ms;
   connection_.emplace(
       Connection{std::move(monitor), std::move(socket), other, {}, now_ms + timeout_ms, now_ms});
+  connection_->identity = std::move(identity);
   outbox_.connecting();
   send_greeting(Hello{options.cluster_name, options.self, session_});
   return success();
@@ -201,7 +204,7 @@ void Peer::watch(std::int64_t now_ms) {
     } else if (event != ConnectionEvent::ended && warning.empty()) {
       warning = fmt::format(
           "the handshake with {} failed: check that a host of this cluster is running there, and that its "
-          "key matches the allow list (or that neither host uses keys)",
+          "key matches the allow list (or that neither host sets cluster.key_file)",
           link_->address());
     }
   }
@@ -222,6 +225,8 @@ void Peer::take_greeting(std::string_view frame, std::int64_t now_ms) {
     fail(now_ms, fmt::format("{} sent {}", link_->address(), greeting.error().message));
   } else if (const auto* welcomed = std::get_if<Welcome>(&greeting.value())) {
     welcome(*welcomed, now_ms);
+  } else if (const auto* challenge = std::get_if<Challenge>(&greeting.value())) {
+    answer_challenge(*challenge, now_ms);
   } else if (const auto* acknowledgement = std::get_if<Acknowledgement>(&greeting.value())) {
     if (!connection_->welcomed || !outbox_.acknowledge(acknowledgement->progress)) refuse_progress(now_ms);
   } else if (const auto* refusal = std::get_if<Refusal>(&greeting.value())) {
@@ -229,9 +234,29 @@ void Peer::take_greeting(std::string_view frame, std::int64_t now_ms) {
   }
 }
 
+// The listener proves itself first, so that no other process ever sees this node's proof.
+void Peer::answer_challenge(const Challenge& challenge, std::int64_t now_ms) {
+  const Options& options = shared_.options;
+  if (!options.shared_key || connection_->is_proven) return;
+  const ConnectionEnd own_end{Side::connector, parts_.descriptor, connection_->identity};
+  if (!accepts(options.shared_key->check_proof(own_end, challenge.proof), now_ms)) return;
+  connection_->is_proven = true;
+  send_greeting(
+      KeyedHello{{options.cluster_name, options.self, session_}, options.shared_key->prove(own_end)});
+}
+
+// Ends the connection if a check of the other node has failed.
+bool Peer::accepts(const Result<void>& checked, std::int64_t now_ms) {
+  if (!checked) fail(now_ms, fmt::format("{} is refused: {}", link_->address(), checked.error().message));
+  return checked.has_value();
+}
+
 void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   const Node& node = welcome.from;
   if (connection_->welcomed) return;
+  if (const std::optional<SharedKey>& key = shared_.options.shared_key;
+      key && !connection_->is_proven && !accepts(key->check_keyless(parts_.descriptor), now_ms))
+    return;
   if (connection_->key) {
     const AllowedNode* allowed = shared_.allow_list.find(*connection_->key);
     if (allowed == nullptr || !allowed->covers(node.name)) {

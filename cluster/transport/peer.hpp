@@ -93,6 +93,8 @@ class Peer {
     std::int64_t heartbeat_ms = 0;    // when the next heartbeat is due
     unsigned unanswered_heartbeats = 0;
     bool has_events = true;  // the monitor must be read
+    std::string identity{};  // empty without a shared key
+    bool is_proven = false;  // the other node has proved that it has the shared key
   };
 
   bool exchange(std::int64_t now_ms);
@@ -102,6 +104,8 @@ class Peer {
   void receive_greetings(std::int64_t now_ms);
   void watch(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
+  void answer_challenge(const Challenge& challenge, std::int64_t now_ms);
+  bool accepts(const Result<void>& checked, std::int64_t now_ms);
   void welcome(const Welcome& welcome, std::int64_t now_ms);
   void refuse_progress(std::int64_t now_ms);
   void request_ack(std::int64_t now_ms);

@@ -47,6 +47,7 @@ Receiver::Receiver(const Options& options, const SocketBounds& bounds, Socket li
                    std::optional<Socket> authenticator, std::string bound_address,
                    const AllowList& allow_list, Tally& tally, Warnings& warnings)
     : self_(options.self),
+      shared_key_(options.shared_key),
       limits_(options.limits),
       frame_bytes_max_(bounds.frame_bytes_max),
       listener_(std::move(listener)),
@@ -152,14 +153,19 @@ void Receiver::take_frame(std::int64_t now_ms) {
 void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
   const auto greeting = decode_greeting(frame);
   if (greeting && std::holds_alternative<AckRequest>(greeting.value())) {
-    const Speaker* speaker = admission_.speaker(caller_);
+    const Speaker* speaker = valid_speaker();
     if (speaker == nullptr) return turn_away();
     return reply(caller_.connection, Acknowledgement{speaker->session->progress});
   }
   const Hello* hello = greeting ? std::get_if<Hello>(&greeting.value()) : nullptr;
+  if (hello != nullptr && expects_proof())
+    return reply(caller_.connection, Challenge{shared_key_->prove(own_end())});
+  const KeyedHello* keyed = greeting ? std::get_if<KeyedHello>(&greeting.value()) : nullptr;
+  if (keyed != nullptr) hello = &keyed->hello;
   Result<void> admitted = success();
   if (hello != nullptr) {
-    admitted = admission_.hello(caller_, *hello);
+    admitted = check_shared_key(keyed);
+    if (admitted) admitted = admission_.hello(caller_, *hello);
   } else if (!greeting) {
     tally_.drop(Drop::malformed, 1);
     admitted = greeting.error();
@@ -173,14 +179,28 @@ void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
   reply(caller_.connection, Refusal{admitted.error().message});
 }
 
+// `keyed` is null for a plain hello.
+Result<void> Receiver::check_shared_key(const KeyedHello* keyed) const {
+  if (!shared_key_) return success();
+  if (keyed == nullptr || !expects_proof()) return shared_key_->check_keyless(parts_.descriptor);
+  return shared_key_->check_proof(own_end(), keyed->proof);
+}
+
+// Returns the node that the current frame's connection represents, or null.
+Speaker* Receiver::valid_speaker() {
+  Speaker* speaker = admission_.speaker(caller_);
+  return speaker != nullptr && speaker->lacks_shared_key && shared_key_->is_required() ? nullptr : speaker;
+}
+
 void Receiver::welcome(const Hello& hello) {
   Speaker& speaker = *admission_.speaker(caller_);
+  speaker.lacks_shared_key = shared_key_ && !expects_proof();
   speaker.session = sessions_.open(admission_.known_by(hello.from), hello, caller_.connection);
   reply(caller_.connection, Welcome{self_, speaker.session->progress});
 }
 
 void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
-  Speaker* speaker = admission_.speaker(caller_);
+  Speaker* speaker = valid_speaker();
   auto batch = Batch::decode(std::move(frame));
   if (!batch) {
     tally_.drop(Drop::malformed, 1);

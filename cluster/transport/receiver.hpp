@@ -67,7 +67,11 @@ class Receiver {
   void bound_backlog(std::int64_t now_ms);
   void take_frame(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
+  Result<void> check_shared_key(const KeyedHello* keyed) const;
   void welcome(const Hello& hello);
+  Speaker* valid_speaker();
+  ConnectionEnd own_end() const { return {Side::listener, parts_.descriptor, caller_.connection}; }
+  bool expects_proof() const { return shared_key_ && SharedKey::is_announced_by(caller_.connection); }
   void take_messages(std::string frame, std::int64_t now_ms);
   bool accept(const Speaker& speaker, const Batch& batch, std::int64_t now_ms);
   void dismiss(const Speaker& speaker, const std::string& what, std::int64_t now_ms);
@@ -75,6 +79,7 @@ class Receiver {
   void reply(std::string_view connection, const Greeting& greeting);
 
   const Node self_;
+  const std::optional<SharedKey> shared_key_;
   const Limits limits_;
   const std::size_t frame_bytes_max_;
   Socket listener_;

@@ -8,8 +8,8 @@
 // messages are accepted only after its hello (its first frame), and are attributed to the node that sent the
 // hello.
 //
-// If keys are configured, every connection is encrypted and mutually authenticated. Without keys, only a
-// loopback or ipc address can be bound.
+// If keys are configured, every connection is encrypted and mutually authenticated. Without them, only a
+// loopback or ipc address can be bound, and a shared key may authenticate the connections.
 
 #include <array>
 #include <cstddef>

@@ -122,6 +122,10 @@ Result<void> Socket::connect(const std::string& endpoint) {
   }
 }
 
+void Socket::set_identity(const std::string& identity) {
+  implementation_->socket_.set(zmq::sockopt::routing_id, identity);
+}
+
 void Socket::set_linger(std::int64_t linger_ms) {
   implementation_->socket_.set(zmq::sockopt::linger, static_cast<int>(linger_ms));
 }

@@ -50,6 +50,8 @@ class Socket {
   // Returns the bound endpoint, with the chosen port if 0 was requested.
   Result<std::string> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
+  // Sets the name by which the listener knows the connection. Call it before `connect`.
+  void set_identity(const std::string& identity);
   void set_linger(std::int64_t linger_ms);
 
   // The descriptor is readable when `ready` may have changed. It is edge-triggered: before waiting, use the

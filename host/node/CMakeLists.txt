@@ -5,6 +5,7 @@ shoal_library(shoal_node
     cluster_node.cpp
     cluster_options.cpp
     former_members.cpp
+    loopback_key.cpp
     member_view.cpp
     node_load.cpp
     seed_discovery.cpp

@@ -45,6 +45,7 @@ transport::Options transport_options(const ClusterNodeOptions& from) {
   options.self = {from.name, from.advertise, uid};
   options.cluster_name = from.cluster_name;
   options.security = from.security;
+  options.shared_key = from.shared_key;
   options.limits.spin_us = from.spin_us;
   return options;
 }

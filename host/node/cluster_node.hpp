@@ -45,6 +45,7 @@ struct ClusterNodeOptions {
   std::vector<std::string> roles;
   std::optional<NamesByAddress> former_members;  // set if this host has been a member before
   std::optional<transport::Security> security;
+  std::optional<transport::SharedKey> shared_key;  // set unless `security` is
   // How long the transport's thread busy-polls before it sleeps.
   std::int64_t spin_us = transport::Limits{}.spin_us;
   cluster::MembershipConfig membership;  // without seeds or a journal, the node waits for `join`

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/node/loopback_key.hpp"
 #include "shoal/base/numbers.hpp"
 
 namespace shoal::node {
@@ -77,6 +78,9 @@ Result<ClusterNodeOptions> options_of(const config::Config& config) {
     auto own = transport::read_key_pair(from.key_file);
     if (!own) return error(ErrorCode::bad_config, "cluster.key_file: {}", own.error().message);
     options.security = transport::Security{std::move(own).value(), from.allow_list};
+  } else {
+    SHOAL_TRY(key, loopback_key(home_directory()));
+    options.shared_key = std::move(key);
   }
   options.membership = membership_of(from);
   // A coordinator without a log and one with a log cannot take over from each other.

@@ -1,6 +1,6 @@
 #pragma once
 // options_of converts the configuration into the options of a ClusterNode. Its only I/O is reading the key
-// file.
+// file, and creating the loopback key.
 
 #include "host/config/config.hpp"
 #include "host/node/cluster_node.hpp"

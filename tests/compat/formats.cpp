@@ -22,6 +22,7 @@
 #include "host/features/dead_letters/retained_wire.hpp"
 #include "host/features/diagnostics/overview/report_wire.hpp"
 #include "host/http/member_wire.hpp"
+#include "host/node/loopback_key.hpp"
 #include "journal/file/sector.hpp"
 #include "journal/kafka/kafka_catalog.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -224,10 +225,12 @@ void print_transport() {
   using namespace transport;
   const Node node{"a", "a:1", cluster::Uid{1}};
   const Progresses progress{{{}, {FrameNumber{3}, FrameNumber{2}}}};
-  each_kind<Greeting>("greeting",
-                      {Hello{"shoal", node, SessionId{4}}, Welcome{node, progress}, Refusal{"reason"},
-                       Acknowledgement{progress}, AckRequest{}},
-                      decode_greeting);
+  const Hello hello{"shoal", node, SessionId{4}};
+  std::vector<Greeting> greetings{hello, Welcome{node, progress}, Refusal{"reason"},
+                                  Acknowledgement{progress}, AckRequest{}};
+  if (cluster::active_version() >= shoal::node::loopback_key_version)
+    greetings.insert(greetings.end(), {Challenge{"proof"}, KeyedHello{hello, "proof"}});
+  each_kind("greeting", greetings, decode_greeting);
   Batch batch(Channel::management);
   batch.set_number(FrameNumber{5});
   batch.add("message");

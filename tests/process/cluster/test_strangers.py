@@ -3,74 +3,31 @@ and named, and the host goes on. Method: a socket speaks cluster/WIRE.md to real
 a member that was killed."""
 
 import os
-import socket
 import struct
+import tempfile
 import unittest
+from unittest import mock
 
-from cluster_hosts import PATIENT, SECONDS, Cluster
+from cluster_hosts import PATIENT, Cluster
+from speaker import MANAGEMENT, SHARDING, USER, Speaker, key_in, sized
 
-SHARDING, USER, MANAGEMENT = 1, 2, 3
-WELCOME, ACKNOWLEDGEMENT = 1, 4
 TABLES = {
     "modules": [{"path": os.environ["SHOAL_TROUBLE_MODULE"]}],
     "types.trouble": {"shards": 1},
 }
 
 
-def sized(form, *parts):
-    return b"".join(struct.pack(form, len(part)) + part for part in parts)
-
-
 def resumption(call):
     return struct.pack("<BBQ", 1, 0, call) + sized("<H", b"POST", b"/v1/types/trouble/resume", b"{}", b"")
 
 
-class Speaker:
-    """A DEALER of ZMTP 3.1 without keys, which has said hello."""
-
-    def __init__(self, host, name, address, uid):
-        ip, port = host.address.split(":")
-        self.socket = socket.create_connection((ip, int(port)), SECONDS)
-        self.input = self.socket.makefile("rb")
-        self.numbers = {SHARDING: 0, USER: 0, MANAGEMENT: 0}
-        self.socket.sendall(b"\xff" + bytes(8) + b"\x7f\x03\x01" + b"NULL".ljust(52, b"\0"))
-        self.input.read(64)
-        self.write(sized("B", b"READY", b"Socket-Type") + sized(">I", b"DEALER"), flags=4)
-        self.read()
-        who = sized("<H", b"shoal", name.encode(), address.encode())
-        self.write(b"\0\1" + who + struct.pack("<QQ", uid, 77))
-        while self.read()[0] != WELCOME:
-            pass
-
-    def close(self):
-        self.input.close()
-        self.socket.close()
-
-    def write(self, frame, flags=0):
-        self.socket.sendall(bytes([flags]) + sized("B", frame))
-
-    def read(self):
-        is_long = self.input.read(1)[0] & 2
-        return self.input.read(int.from_bytes(self.input.read(8 if is_long else 1), "big"))
-
-    def send(self, channel, message):
-        """Returns when the owner of the channel has taken it."""
-        self.numbers[channel] += 1
-        self.write(struct.pack("<BBQ", 3, channel, self.numbers[channel]) + sized("<I", message))
-        while True:
-            frame = self.read()
-            if frame[0] != ACKNOWLEDGEMENT:
-                continue
-            if struct.unpack("<6Q", frame[2:])[2 * channel - 1] == self.numbers[channel]:
-                return
-            self.write(b"\5\1")
-
-
 class Strangers(unittest.TestCase):
-    def speaker(self, *who):
-        made = Speaker(*who)
-        self.addCleanup(made.close)
-        return made
+    def setUp(self):
+        self.home = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-home-"))
+        self.enterContext(mock.patch.dict(os.environ, HOME=self.home))
+
+    def speaker(self, host, *who):
+        return self.enterContext(Speaker(host.address, key_in(self.home))).greet(*who)
 
     def wait_for_count(self, host, count):
         host.wait_equal(count, lambda: host.status()["sharding"]["bad_frames_total"], "what is dropped")

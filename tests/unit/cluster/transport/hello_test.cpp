@@ -55,8 +55,9 @@ TEST(HelloTest, AGreetingIsToldByItsFirstByte) {
 }
 
 TEST(HelloTest, WhatIsNoneIsRefusedByName) {
-  for (const Greeting& greeting : {Greeting{hello}, Greeting{Welcome{hello.from}}, Greeting{Refusal{"no"}},
-                                   Greeting{Acknowledgement{}}, Greeting{AckRequest{}}}) {
+  for (const Greeting& greeting :
+       {Greeting{hello}, Greeting{Welcome{hello.from}}, Greeting{Refusal{"no"}}, Greeting{Acknowledgement{}},
+        Greeting{AckRequest{}}, Greeting{Challenge{"proof"}}, Greeting{KeyedHello{hello, "proof"}}}) {
     const std::string bytes = encode(greeting);
     for (std::size_t size = 0; size < bytes.size(); ++size)
       EXPECT_NE(hello_refusal(bytes.substr(0, size)), "") << size;

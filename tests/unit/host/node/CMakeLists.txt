@@ -5,5 +5,6 @@ shoal_test(unit_host_node LABEL unit TIMEOUT 120
     member_view_test.cpp
   THREADED
     cluster_node_test.cpp
+    loopback_key_test.cpp
   LINKS shoal_node
 )

@@ -42,6 +42,7 @@ TEST(ClusterOptions, KeysReachTheMembership) {
   EXPECT_EQ(options.advertise, "10.0.0.1:8");
   EXPECT_EQ(options.roles, from.roles);
   EXPECT_FALSE(options.security.has_value());
+  EXPECT_TRUE(options.shared_key.has_value());
   const cluster::MembershipConfig& membership = options.membership;
   EXPECT_EQ(membership.join.seeds, from.seeds);
   EXPECT_EQ(membership.join.seed_timeout_ms, 4);
@@ -82,6 +83,7 @@ TEST(ClusterOptions, TheKeyFileIsRead) {
   const auto made = options_of(with({.key_file = file, .allow_list = "allowed"}));
   ASSERT_TRUE(made.has_value());
   EXPECT_EQ(made.value().security->allow_list, "allowed");
+  EXPECT_FALSE(made.value().shared_key.has_value());
   std::filesystem::permissions(file, std::filesystem::perms::others_read, std::filesystem::perm_options::add);
   EXPECT_EQ(options_of(with({.key_file = file, .allow_list = "allowed"})).error().code,
             ErrorCode::bad_config);

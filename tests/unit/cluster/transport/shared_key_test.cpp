@@ -1,0 +1,80 @@
+// Goal: nodes with a shared key talk only to each other, and to a keyless node of their user until the key is
+// required. Method: real transports on loopback, with the same key, another one, or none.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <string>
+
+#include "tests/unit/cluster/transport/raw_peer.hpp"
+#include "tests/unit/cluster/transport/relay.hpp"
+#include "tests/unit/cluster/transport/test_node.hpp"
+
+namespace shoal::transport::test {
+namespace {
+
+class SharedKeyTest : public testing::Test {
+ protected:
+  Options keyed(const std::string& name, std::uint64_t uid, const SecretKey& secret) {
+    Options options = node_options(name, uid);
+    options.shared_key = SharedKey{secret, name + ".key", [this] { return is_required_.load(); }};
+    return options;
+  }
+
+  std::atomic<bool> is_required_{false};
+  const SecretKey secret_ = generate_key_pair().secret_key;
+  TestNode a_{keyed("a", 1, secret_)};
+};
+
+TEST_F(SharedKeyTest, HoldersOfTheKeyKeepTheirConnectionsWhenItBecomesRequired) {
+  TestNode b(keyed("b", 2, secret_));
+  for (const std::string text : {"before", "after"}) {
+    ASSERT_TRUE(a_.send_and_wait(b, text));
+    ASSERT_TRUE(b.send_and_wait(a_, text));
+    is_required_ = true;
+  }
+  EXPECT_EQ(a_.transport().counters().connections_made, 1U);
+  EXPECT_EQ(b.transport().counters().connections_made, 1U);
+  TestNode late(keyed("late", 3, secret_));
+  EXPECT_TRUE(late.send_and_wait(a_, "late"));
+}
+
+TEST_F(SharedKeyTest, AnotherKeyIsRefusedEvenBeforeAKeyIsRequired) {
+  TestNode other(keyed("other", 2, generate_key_pair().secret_key));
+  EXPECT_TRUE(other.send_until_warned(a_, "in", "does not have the key in other.key"));
+  EXPECT_TRUE(a_.send_until_warned(other, "out", "does not have the key in a.key"));
+  EXPECT_EQ(a_.transport().counters().connections_made + other.transport().counters().connections_made, 0U);
+}
+
+TEST_F(SharedKeyTest, AKeylessNodeIsHeardOnlyUntilTheKeyIsRequired) {
+  TestNode old(node_options("old", 2));
+  ASSERT_TRUE(old.send_and_wait(a_, "in"));
+  ASSERT_TRUE(a_.send_and_wait(old, "out"));
+  EXPECT_TRUE(old.warnings_.empty()) << old.warnings_.front();
+
+  is_required_ = true;
+  EXPECT_TRUE(old.send_until_warned(a_, "too late", "it has no key, which the cluster's version requires"));
+  EXPECT_TRUE(a_.wait_for_warning("'old' at " + old.address() + " is refused"));
+  EXPECT_EQ(a_.count("too late"), 0U);
+  TestNode listener(node_options("listener", 3));
+  EXPECT_TRUE(a_.send_until_warned(listener, "secret", listener.address() + " is refused: it has no key"));
+  EXPECT_EQ(listener.transport().counters().messages_in[index_of(Channel::user)], 0U);
+}
+
+TEST_F(SharedKeyTest, AProofHoldsOnlyOnItsOwnConnection) {
+  TestNode b(keyed("b", 2, secret_));
+  const Relay relay(b.address());
+  ASSERT_TRUE(a_.send(relay.address(), "forwarded"));
+  EXPECT_TRUE(a_.wait_for_warning("or the connection is forwarded"));
+  ASSERT_TRUE(a_.send_and_wait(b, "direct"));
+  EXPECT_EQ(b.count("forwarded"), 0U);
+}
+
+TEST_F(SharedKeyTest, AKeyedHelloOnAnUnannouncedConnectionCountsAsKeyless) {
+  is_required_ = true;
+  RawPeer peer(a_.address());
+  peer.send(encode(KeyedHello{{"test", {"raw", "127.0.0.1:1", cluster::Uid{9}}}, ""}));
+  EXPECT_TRUE(a_.wait_for_warning("'raw' at 127.0.0.1:1 is refused: it has no key"));
+}
+
+}  // namespace
+}  // namespace shoal::transport::test
