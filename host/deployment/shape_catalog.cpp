@@ -37,8 +37,11 @@ std::string consent_for(const Arrival::Type& type, const StoredValue& stored) {
                      stored.name.empty() ? "state" : stored.name, digest_of(change));
 }
 
+// A module that has run with the SDK of 0.3.0 has left the digest of a coarser description.
 Reader history_of(const Arrival::Type& type, const std::vector<std::uint32_t>& readers) {
-  return std::ranges::count(readers, digest_of(type.shapes.values)) > 0 ? Reader::returning : Reader::unknown;
+  const auto has_run = [&](const auto& values) { return std::ranges::count(readers, digest_of(values)) > 0; };
+  return has_run(type.shapes.values) || has_run(type.shapes.coarse_values()) ? Reader::returning
+                                                                             : Reader::unknown;
 }
 
 // A replacement ends with a checkpoint, after which the log has no events, and only states that the remaining

@@ -6,6 +6,7 @@
 #include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/modules/stored_shapes.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::control {
@@ -15,6 +16,18 @@ namespace {
 engine::OnFailure on_failure(const std::string& text) {
   if (text == "restart") return engine::OnFailure::restart;
   return text == "park" ? engine::OnFailure::park : engine::OnFailure::stop;
+}
+
+// The module names the values that would lose a member, or whose changes no host could detect.
+Result<void> check_storable(engine::Durability wanted, const modules::EntityType& type) {
+  const auto declared = modules::read_stored_shapes(type.generation ? type.generation->stored_shapes() : "");
+  if (!declared) return success();
+  for (const modules::StoredShapes::Value& value : declared->values) {
+    if (value.type == type.name && value.fault &&
+        (value.role != "event" || wanted == engine::Durability::events))
+      return error(ErrorCode::bad_config, "type {} is durable, but {}", type.name, *value.fault);
+  }
+  return success();
 }
 
 // Checks that the type supports the configured durability.
@@ -34,7 +47,7 @@ Result<void> check_durable(engine::Durability wanted, const modules::EntityType&
     return error(ErrorCode::bad_config,
                  key + " must be \"none\" or \"state\": the type has no events (in C++: .event<…>)");
   }
-  return success();
+  return check_storable(wanted, type);
 }
 
 // Replicas and published states would lack the rows.
@@ -183,7 +196,7 @@ Result<engine::TypePolicy> read_policy(const config::EntityType& from, const mod
 
 bool is_unused(const config::Config& config, const std::string& type, bool needs_settings) {
   return needs_settings && !has_source(config, type) && type_of_log(config, type) == nullptr &&
-         std::ranges::count(config.types, type, &config::EntityType::name) == 0;
+         durability_of(config, type) == config::Durability::none;
 }
 
 bool is_unused(const config::Config& config, const modules::EntityType& type) {

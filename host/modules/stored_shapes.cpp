@@ -75,6 +75,19 @@ const StoredValue* TypeShapes::find(const StoredValue& stored) const {
   return found == values.end() ? nullptr : &*found;
 }
 
+std::vector<StoredValue> TypeShapes::coarse_values() const {
+  std::vector<StoredValue> coarse = values;
+  for (StoredValue& value : coarse) {
+    for (Shape& shape : value.shapes) {
+      if (shape.kind == "list") shape.max = 0;
+      if (shape.kind != "integer" || is_python) continue;
+      std::erase_if(shape.members,
+                    [](const Shape::Member& one) { return one.number < 0 || one.number > 31; });
+    }
+  }
+  return coarse;
+}
+
 const StoredShapes::Collection* StoredShapes::find(std::string_view type, std::string_view name) const {
   const auto found = std::ranges::find_if(
       collections, [&](const Collection& one) { return one.type == type && one.name == name; });

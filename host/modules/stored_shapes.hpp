@@ -25,6 +25,8 @@ struct Shape {
 
   std::string kind;
   std::int64_t min = 0;
+  // In a list, how often an element may occur: 1 in a set, and 0 if the SDK of 0.3.0 has described it. Hosts
+  // of that release preserve this field in the catalog, but would drop a new one.
   std::uint64_t max = 0;
   std::optional<std::string> unit;
   std::optional<std::uint32_t> key;
@@ -69,6 +71,9 @@ struct StoredValue {
 struct TypeShapes {
   // Returns the value with the role and the name of `stored`, or null.
   const StoredValue* find(const StoredValue& stored) const;
+  // Returns the values as the SDKs of 0.3.0 describe them: without sets, and in C++ without the enumerators
+  // outside 0 to 31.
+  std::vector<StoredValue> coarse_values() const;
 
   std::string type;
   std::vector<StoredValue> values;
@@ -93,7 +98,8 @@ struct StoredShapes {
     std::string codec;
     std::uint32_t value = 0;
     bool writes = true;
-    SHOAL_FIELDS(Value, type, role, name, version, codec, value, writes)
+    std::optional<std::string> fault{};  // why the value is unsafe to store, with the remedy
+    SHOAL_FIELDS(Value, type, role, name, version, codec, value, writes, fault)
   };
 
   // Returns null if the type has no such collection.
