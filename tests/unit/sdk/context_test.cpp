@@ -201,6 +201,25 @@ TEST_F(Context, GivesTimersTheirContinuation) {
   EXPECT_NE(seen().find("timer once 3"), std::string::npos);
 }
 
+TEST_F(Context, AOneShotTimerOutlivesItsIncarnationUnlessThatStops) {
+  tell("time", "once");
+  tell("time", "repeat");
+  tell("end", "passivate");
+  EXPECT_EQ(kit_.advance(1min).size(), 1U);
+  EXPECT_EQ(seen(), R"(["timer once 3","seen"])");
+  tell("time", "once");
+  tell("fail");
+  tell("time", "again");
+  EXPECT_TRUE(kit_.advance(6s).empty()) << "it was replaced";
+  tell("end", "stop");
+  EXPECT_TRUE(kit_.empty());
+
+  shoal::testkit::Kit not_durable("probe", {.stores_timers = false});
+  not_durable.tell("one", "do", text("time", "once"));
+  not_durable.stop("one", shoal::StopReason::passivated);
+  EXPECT_TRUE(not_durable.empty());
+}
+
 TEST_F(Context, TimesOutWhenNothingComes) {
   tell("time", "quiet");
   kit_.advance(9s);

@@ -4,7 +4,8 @@
 //
 // It implements every call of the ABI. Outgoing messages are recorded but not delivered, so the test
 // completes asks with `answer`; Pipeline delivers them. Persisted events are replayed into an entity's next
-// incarnation. Rows, reminders and alarms outlive an incarnation, but timers and stashed messages do not.
+// incarnation. Rows, reminders, alarms and the timers that a host stores outlive an incarnation, but other
+// timers and stashed messages do not.
 
 #include <chrono>
 #include <cstdint>
@@ -48,6 +49,8 @@ struct KitOptions {
   // Any value but `none` makes the type timed. A tell with an event time then comes from an upstream type.
   TimeFrom time = TimeFrom::none;
   LateRecords late_records = LateRecords::refuse;
+  // Set it to false for `durability = "none"`. A type that cannot be durable never stores its timers.
+  bool stores_timers = true;
 };
 
 // The value of a source's `id`.
@@ -141,7 +144,7 @@ class Kit {
 
   bool active(std::string_view id) const { return entities_.contains(std::string(id)); }
   std::size_t active_count() const { return entities_.size(); }
-  // True if no active entity, event, row, reminder or alarm is left.
+  // True if no active entity, event, row, timer, reminder or alarm is left.
   bool empty() const;
 
   // Returns the encoded state in the current version.
@@ -193,7 +196,7 @@ class Kit {
  private:
   friend class Pipeline;
 
-  enum class DueKind { timer, receive_timeout, reminder, deadline };
+  enum class DueKind { timer, stored_timer, receive_timeout, reminder, deadline };
   struct Due {
     std::int64_t at_ms;
     DueKind kind;
@@ -280,6 +283,9 @@ class Kit {
   static Turn waiting_turn(shoal_phase phase, const std::string& id);
   std::optional<Due> next_due() const;
   Turn fire(const Due& due);
+  void commit_schedules(const Turn& turn, PendingEffects& pending_effects, Incarnation& entity);
+  void keep_stored_timers(const std::string& id, const Incarnation& ending);
+  void cancel_stored_timers(const std::string& id);
   Turn call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule);
   std::optional<Turn> time_record(const std::string& id, Delivery& delivery) const;
   Turn receive_behind(const std::string& id, Delivery delivery, const Call& call);
@@ -298,6 +304,7 @@ class Kit {
   std::optional<std::vector<std::string>> downstream_;  // outside a Pipeline, every type is
   AlarmTable alarms_;
   const shoal_entity_type* type_;
+  bool stores_timers_;
   void* type_instance_ = nullptr;
   std::int64_t now_ns_;
   std::uint64_t random_state_;
@@ -309,7 +316,9 @@ class Kit {
   std::map<std::string, std::vector<Event>> events_;
   std::map<std::string, Rows> rows_;
   std::map<std::pair<std::string, std::string>, Schedule> reminders_;  // keyed by entity id and name
-  std::string misuse_;                                                 // the first ABI violation
+  // Likewise for the stored timers whose incarnation has ended.
+  std::map<std::pair<std::string, std::string>, Schedule> stored_timers_;
+  std::string misuse_;  // the first ABI violation
   // Retained until the end, so that using a Context after its turn is reported instead of crashing.
   std::deque<std::unique_ptr<TurnRecorder>> recorders_;
   std::deque<TurnEnvironment> environments_;

@@ -18,6 +18,9 @@ SHOAL_DETAIL_KIT std::optional<Kit::Due> Kit::next_due() const {
     const auto timeout_ms = static_cast<std::int64_t>(entity->receive_timeout_ms);
     consider({entity->last_message_ms + timeout_ms, DueKind::receive_timeout, id, {}});
   }
+  for (const auto& [place, schedule] : stored_timers_) {
+    consider({schedule.due_ms, DueKind::stored_timer, place.first, place.second});
+  }
   for (const auto& [place, schedule] : reminders_) {
     consider({schedule.due_ms, DueKind::reminder, place.first, place.second});
   }
@@ -65,6 +68,9 @@ SHOAL_DETAIL_KIT Turn Kit::fire(const Due& due) {
   if (due.kind == DueKind::timer) {
     phase = SHOAL_PHASE_TIMER;
     schedule = take_schedule(entities_.at(id)->timers, due.name);
+  } else if (due.kind == DueKind::stored_timer) {
+    phase = SHOAL_PHASE_TIMER;
+    schedule = take_schedule(stored_timers_, std::pair(id, due.name));
   } else if (due.kind == DueKind::reminder) {
     phase = SHOAL_PHASE_REMINDER;
     schedule = take_schedule(reminders_, std::pair(id, due.name));
@@ -74,9 +80,39 @@ SHOAL_DETAIL_KIT Turn Kit::fire(const Due& due) {
   return in_order(id, {phase, [this, due, phase, schedule] { return call_scheduled(due, phase, schedule); }});
 }
 
+SHOAL_DETAIL_KIT void Kit::commit_schedules(const Turn& turn, PendingEffects& pending_effects,
+                                            Incarnation& entity) {
+  for (auto& [name, schedule] : pending_effects.timers) {
+    entity.timers.erase(name);
+    if (turn.phase != SHOAL_PHASE_CONSTRUCT) stored_timers_.erase({turn.entity_id, name});
+    if (!schedule) continue;
+    schedule->is_stored = stores_timers_ && turn.phase != SHOAL_PHASE_CONSTRUCT && schedule->interval_ms == 0;
+    entity.timers.emplace(name, std::move(*schedule));
+  }
+  for (auto& [name, schedule] : pending_effects.reminders) {
+    reminders_.erase({turn.entity_id, name});
+    if (schedule) reminders_.emplace(std::pair(turn.entity_id, name), std::move(*schedule));
+  }
+}
+
+SHOAL_DETAIL_KIT void Kit::keep_stored_timers(const std::string& id, const Incarnation& ending) {
+  for (const auto& [name, schedule] : ending.timers) {
+    if (schedule.is_stored) stored_timers_.emplace(std::pair(id, name), schedule);
+  }
+}
+
+SHOAL_DETAIL_KIT void Kit::cancel_stored_timers(const std::string& id) {
+  std::erase_if(stored_timers_, [&id](const auto& timer) { return timer.first.first == id; });
+}
+
 SHOAL_DETAIL_KIT Turn Kit::call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule) {
   const std::string& id = due.entity_id;
   if (auto failed = activate(id, nullptr)) return *failed;
+  std::map<std::string, Schedule>& timers = entities_.at(id)->timers;
+  // A stored timer had replaced the constructor's one-shot timer, which this incarnation has set again.
+  if (const auto same = timers.find(due.name);
+      due.kind == DueKind::stored_timer && same != timers.end() && same->second.interval_ms == 0)
+    timers.erase(same);
   const Call call = [&](void* slot, TurnRecorder& recorder) {
     const shoal_continuation continuation{schedule.continuation.id, 0,
                                           recorder.lend(schedule.continuation.payload)};
@@ -89,6 +125,10 @@ SHOAL_DETAIL_KIT Turn Kit::call_scheduled(const Due& due, shoal_phase phase, con
     return type_->on_receive_timeout(type_instance_, slot, recorder.abi());
   };
   Turn turn = run(*entities_.at(id), start_of(phase, id), call, nullptr);
+  // A constructor's one-shot timer that sets itself again stays in memory.
+  if (due.kind == DueKind::timer && !schedule.is_stored && schedule.interval_ms == 0 && turn.ok() &&
+      timers.contains(due.name))
+    timers.at(due.name).is_stored = false;
   after(turn);
   return turn;
 }

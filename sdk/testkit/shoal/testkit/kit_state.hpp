@@ -112,7 +112,8 @@ SHOAL_DETAIL_KIT const std::vector<Event>& Kit::events(std::string_view id) cons
 }
 
 SHOAL_DETAIL_KIT bool Kit::empty() const {
-  return entities_.empty() && events_.empty() && reminders_.empty() && alarms_.by_time().empty() &&
+  return entities_.empty() && events_.empty() && reminders_.empty() && stored_timers_.empty() &&
+         alarms_.by_time().empty() &&
          std::all_of(rows_.begin(), rows_.end(), [](const auto& entity) { return entity.second.empty(); });
 }
 

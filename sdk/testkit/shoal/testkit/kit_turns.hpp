@@ -23,6 +23,8 @@ SHOAL_DETAIL_KIT Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view t
       time_(options.time),
       late_records_(options.late_records),
       type_(&shared_->module.type(type)),
+      stores_timers_(options.stores_timers && type_->execution == SHOAL_EXECUTION_LANE &&
+                     (type_->save != nullptr || type_->event_count > 0)),
       type_instance_(shared_->module.instance()),
       now_ns_(options.now.time_since_epoch().count() * 1'000'000),
       random_state_(options.seed) {
@@ -178,14 +180,7 @@ SHOAL_DETAIL_KIT Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, c
 SHOAL_DETAIL_KIT void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
   Turn& turn = recorder.turn;
   PendingEffects& pending_effects = recorder.pending_effects;
-  for (auto& [name, schedule] : pending_effects.timers) {
-    entity.timers.erase(name);
-    if (schedule) entity.timers.emplace(name, std::move(*schedule));
-  }
-  for (auto& [name, schedule] : pending_effects.reminders) {
-    reminders_.erase({turn.entity_id, name});
-    if (schedule) reminders_.emplace(std::pair(turn.entity_id, name), std::move(*schedule));
-  }
+  commit_schedules(turn, pending_effects, entity);
   if (turn.phase == SHOAL_PHASE_ALARM) alarms_.erase(turn.entity_id);
   if (pending_effects.alarm) alarms_.set(turn.entity_id, *pending_effects.alarm);
   if (pending_effects.receive_timeout_ms) {
@@ -272,6 +267,7 @@ SHOAL_DETAIL_KIT void Kit::discard(const std::string& id) {
   const auto found = entities_.find(id);
   if (found == entities_.end()) return;
   type_->destroy(type_instance_, found->second->slot.memory());
+  keep_stored_timers(id, *found->second);
   entities_.erase(found);
   std::erase_if(asking_, [&](const auto& asking) {
     const OpenAsk& open = asking.second;
@@ -355,6 +351,7 @@ SHOAL_DETAIL_KIT void Kit::erase(Turn& turn) {
   rows(id).clear();
   alarms_.erase(id);
   std::erase_if(reminders_, [&id](const auto& reminder) { return reminder.first.first == id; });
+  cancel_stored_timers(id);
   turn.stopped.reset();
 }
 
@@ -371,7 +368,10 @@ SHOAL_DETAIL_KIT Turn Kit::last_turn(const std::string& id, StopReason reason) {
         nullptr);
   }
   discard(id);
-  if (reason == StopReason::stopped) events_.erase(id);
+  if (reason == StopReason::stopped) {
+    events_.erase(id);
+    cancel_stored_timers(id);
+  }
   turn.stopped = reason;
   return turn;
 }

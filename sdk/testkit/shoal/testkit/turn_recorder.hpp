@@ -30,6 +30,7 @@ struct Schedule {
   std::int64_t due_ms = 0;  // since the Unix epoch
   std::int64_t interval_ms = 0;
   ContinuationData continuation;
+  bool is_stored = false;  // it is a timer that outlives its incarnation
 };
 
 struct PendingReply {
