@@ -106,6 +106,19 @@ class LifeCycle(ScriptedCase):
         self.assertEqual(0, self.host.stop())
         self.host.start_ready().says("start 2, ran")
 
+    def test_a_worker_without_a_record_needs_a_key(self):
+        """There is no sink, so an emit that has a key fails for that reason."""
+        classes = "\nclass Numbered(_Scripted):\n    pass\nclass Job(_Scripted):\n    pass\n"
+        workers = {"durability": "state", "workers": 2}
+        types = {"types.job": workers, "types.numbered": {**DURABLE, "partitioner": "number"}}
+        self.start(bundle(SOURCE + classes), types)
+        refusal = self.failure("ctx.emit('out', 1)", "1", "job")
+        self.assertIn("no default key: pass key=", refusal)
+        self.assertNotIn("no worker with this id", refusal)
+        self.assertIn("there is no sink", self.failure("ctx.emit('out', 1, key='alice')", "0", "job"))
+        for kind in ("script", "numbered", "waiter"):
+            self.assertIn("there is no sink", self.failure("ctx.emit('out', 1)", "0", kind))
+
     def test_a_release_with_global_state_goes_in_by_a_restart(self):
         first, second = (bundle(SOURCE + REGISTRY.format(number)) for number in (1, 2))
         self.start(first)

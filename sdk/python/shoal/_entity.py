@@ -117,7 +117,9 @@ def flow_class(function: Any) -> type["Entity"]:
     def run(self: Entity, ctx: Context, body: Any) -> None:
         for result in function(body) if is_generator else (function(body),):
             if result is not None:
-                ctx._produce(sink, ctx._key(True), *encode_body(result), (), -1)
+                if (key := ctx._key(True)) is ...:
+                    key = ctx._id_as_key("feed the flow from a source, or make it an entity that passes key=")
+                ctx._produce(sink, key, *encode_body(result), (), -1)
 
     hint = typing.get_type_hints(function, include_extras=True).get(parameters[0], Any)
     run.__annotations__ = {"body": hint, "return": None}

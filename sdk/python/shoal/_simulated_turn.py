@@ -3,6 +3,7 @@
 import bisect
 from collections.abc import Container
 from dataclasses import dataclass, field
+from types import EllipsisType
 from typing import Any
 
 from ._context import Context
@@ -63,9 +64,13 @@ class SimulatedTurn(Context[Any]):
         self._ok()
         return self.input.id
 
-    def _key(self, keeps_key: bool) -> bytes | None:
-        record = self.input.record
-        return record[4] if record and (keeps_key or self.input.is_for_worker) else self._id()
+    def _key(self, keeps_key: bool) -> bytes | EllipsisType | None:
+        if not (record := self.input.record):
+            return ...
+        return record[4] if keeps_key or self.input.is_for_worker else self._id()
+
+    def _has_workers(self, type_name: str, message: str) -> bool:
+        return self.input.is_for_worker
 
     def _origin(self) -> int:
         return 0

@@ -1,6 +1,7 @@
 """The ABI's `shoal_turn`, which the bridge implements in a host, and the testkit in a test."""
 
 from abc import ABC, abstractmethod
+from types import EllipsisType
 
 BYTES, JSON, MSGPACK = range(3)
 EQUAL, AT_OR_AFTER, AFTER, BEFORE = range(4)
@@ -23,8 +24,12 @@ class Turn(ABC):
         """Return the clock in microseconds, and the event time and watermark in ms, or -1 for none."""
 
     @abstractmethod
-    def _key(self, keeps_key: bool) -> bytes | None:
-        """Return the entity's id, or the record's key if the entity is a worker or with `keeps_key`."""
+    def _key(self, keeps_key: bool) -> bytes | EllipsisType | None:
+        """Return the entity's id, or the record's key in a worker or with `keeps_key`; `...` if no record."""
+
+    @abstractmethod
+    def _has_workers(self, type_name: str, message: str) -> bool:
+        """Return whether the entity's type, which has this name and this message, has workers."""
 
     @abstractmethod
     def _origin(self) -> int: ...

@@ -89,6 +89,7 @@ class Kit:
             self._upstream[cls.__type_name__].update(sender.__type_name__ for sender in senders)
         self._lateness, self._now_ms, self._watermark_ms = lateness, to_ms(now), 0
         self._stored: dict[tuple[str, bytes], Stored] = {}
+        self._workers: set[tuple[str, bytes]] = set()  # as `start` and `send` have named them
         self._queue: deque[Input] = deque()
         # Heaps of due times, with entries that may be stale.
         self._alarms: dict[str, list[tuple[int, bytes]]] = {}
@@ -105,6 +106,7 @@ class Kit:
 
     def start(self, cls: type[Entity], id: Id = 0) -> None:
         """Run a worker's `on_start` method."""
+        self._workers.add((cls.__type_name__, encode_id(id)))
         self._deliver(Input(cls.__type_name__, encode_id(id), START_TURN))
 
     @property
@@ -139,8 +141,9 @@ class Kit:
         timestamp_ms = to_ms(timestamp or self._now_ms)
         pairs = [(name.encode(), value) for name, value in (headers or {}).items()]
         input.record = b"test", 0, next(self._offsets), timestamp_ms, input.id or None, input.content, pairs
-        input.is_for_worker = worker is not None
         input.id = (input.id or named) if worker is None else encode_id(worker)
+        if worker is not None:
+            self._workers.add((input.type_name, input.id))
         if not input.id or (has_time and time_ms < 0 and body is not None):
             raise ValueError("the record has no entity id or no time, so a host would make it a dead letter")
         input.time_ms = time_ms if has_time else timestamp_ms
@@ -279,6 +282,7 @@ class Kit:
 
     def _run(self, input: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
         name, key = input.type_name, (input.type_name, input.id)
+        input.is_for_worker = key in self._workers
         before = self._stored.get(key, Stored())
         stored = stored or before.copy()
         turn: SimulatedTurn = self._turn_classes[name](input, stored, self._now_ms, self._addresses)
@@ -316,10 +320,7 @@ class Kit:
                 message.reply_to = Input(sender.type_name, sender.id, REPLY_TURN, ask[0][:2], *times)
                 message.expects_reply = True
                 if ask[0][4]:
-                    message.reply_to.record, message.reply_to.is_for_worker = (
-                        sender.record,
-                        sender.is_for_worker,
-                    )
+                    message.reply_to.record = sender.record
             elif sender.watermark_ms >= 0 and message.type_name not in self._lineage(sender.type_name):
                 self._upstream[message.type_name].add(sender.type_name)
                 message.is_timed, message.watermark_ms = True, sender.watermark_ms

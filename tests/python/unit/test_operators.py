@@ -205,7 +205,7 @@ def test_flows_and_workers_keep_the_key(kit_of):
 
         @shoal.on_reminder
         def tick(self, ctx):
-            ctx.emit("out", "tick")
+            ctx.emit("out", "tick", key=ctx.id)
 
         @shoal.handler
         def order(self, ctx):
@@ -227,3 +227,27 @@ def test_flows_and_workers_keep_the_key(kit_of):
     kit.advance(timedelta(hours=1))
     assert kit.emitted["out"] == [("b", 500), (None, "x"), (None, "y"), ("c", 7), ("0", "tick")]
     assert large(101) == 101
+
+
+def test_a_worker_without_a_record_has_no_default_key(kit_of):
+    @shoal.flow(to="out")
+    def same(cents: int) -> int:
+        return cents
+
+    class Enrich(shoal.Entity):
+        @shoal.handler
+        def order(self, ctx):
+            ctx.ask("prices.get", "p", then=self.priced)
+
+        @shoal.on_reply
+        def priced(self, ctx, price: int):
+            ctx.emit("out", price)
+
+    kit = kit_of(same, Enrich, external={"prices.get": lambda *_: 7})
+    with pytest.raises(shoal.EffectError, match="no default key: pass key="):
+        kit.send(Enrich.order, "alice", worker=1)
+    kit.send(same, "bob", 5, worker=1)
+    with pytest.raises(shoal.EffectError, match="no default key: feed the flow from a source"):
+        kit.ask(same, 1, 5)
+    kit.send(Enrich.order, "2")  # not a worker
+    assert kit.emitted["out"] == [("bob", 5), ("2", 7)]
