@@ -251,9 +251,6 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "state_outside_events",
      .next_step = "change the state only in `apply`, or list that member in SHOAL_TRANSIENT: a crash loses "
                   "other changes"},
-    {.code = "timers_lost",
-     .cause = "an entity has left memory before its timer fired, but its state may still wait for that timer",
-     .next_step = "use set_reminder instead, and let the module reset the states that wait"},
     {.code = "orphaned_rows",
      .next_step = "delete them to free their memory, or load a version that declares the collection"},
     {.code = "libraries_differ",
