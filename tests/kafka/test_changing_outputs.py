@@ -118,7 +118,8 @@ class ChangingOutputs(HostCase):
         tables["sources"][0]["dead_letter_topic"] = ""
         file = host.folder / "shoal.toml"
         node = tomllib.loads(file.read_text(encoding="utf-8"))["node"]
-        file.write_text(toml({"node": node, **tables}), encoding="utf-8")
+        consents = {"allow": ["remove=alerts"]}
+        file.write_text(toml({"node": node, "application": consents, **tables}), encoding="utf-8")
         for topic in (out, letters):
             topics.alter(self.bootstrap, topic, {"max.message.bytes": "1000000"})
         topics.wait_applied(self.bootstrap)

@@ -204,7 +204,8 @@ class ClusterSources(HostCase):
 
         run(tables, lambda host: self.wait_unhealthy(host, "by crc32", "types.register.partitioner"))
         run({**self.adding(durability="state", partitioner="crc32"), **journal}, self.check_sums)
-        run({**tables, "modules": []}, lambda host: self.wait_unhealthy(host, "2, 3: no member can run"))
+        removal = {"modules": [], "application": {"allow": ["remove=durable"]}}
+        run({**tables, **removal}, lambda host: self.wait_unhealthy(host, "2, 3: no member can run"))
         run(tables, self.check_sums)
 
     def test_a_member_without_the_module_is_ready_while_another_reads(self):

@@ -234,7 +234,7 @@ class JournalPositions(HostCase):
         renamed = with_old_table.replace(f"[types.{TYPE}]", "[types.registry]")
 
         def start(text):
-            file.write_text(text)
+            file.write_text(f'{text}[application]\nallow = ["remove={TYPE}"]\n')
             return host.start()
 
         def check(finished):

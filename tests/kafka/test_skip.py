@@ -217,6 +217,7 @@ class SkipMore(SkipCase):
         self.host.wait_finished(len(texts))
         self.assertEqual(0, self.host.stop())
         del self.tables["sinks"]
+        self.tables["application"] = {"allow": ["remove=out"]}
         self.start()
         self.skip_all("emits_rejected", len(texts))
         self.expect(self.dead, texts)

@@ -31,6 +31,7 @@ while true; do
   if has_rolled_out; then
     shoal apply app.toml --yes "$@" && exit
     status=$?
+    if [ $status = 1 ]; then echo "If the plan needs consents, list them in the value application.allow." >&2; fi
     if [ $status != $unreachable ]; then exit $status; fi
   fi
   sleep 2

@@ -3,6 +3,9 @@ works. Method: real hosts whose configuration changes between starts. A type is 
 module's file."""
 
 import pathlib
+import re
+import shutil
+import signal
 import sys
 import tempfile
 import unittest
@@ -11,6 +14,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / at) for at in 
 
 from cluster_hosts import PATIENT, Cluster  # noqa: E402
 from shoal_host import DURABLE_MODULE, Host  # noqa: E402
+from waiting import wait_until  # noqa: E402
 
 IDS = [f"id{number}" for number in range(8)]
 DURABLE = {"durability": "state", "shards": 4}
@@ -23,6 +27,18 @@ def renamed_module(folder, module=DURABLE_MODULE, old="register", new="registry"
     path = pathlib.Path(folder) / f"{new}.so"
     path.write_bytes(pathlib.Path(module).read_bytes().replace(f"{old}\0".encode(), f"{new}\0".encode()))
     return str(path)
+
+
+def edit(host, old, new):
+    file = host.folder / "shoal.toml"
+    text = file.read_text()
+    assert old in text, text
+    file.write_text(text.replace(old, new))
+
+
+def allow(host, line='application.allow = ["remove=register"]'):
+    edit(host, "[node]\n", f"{line}\n[node]\n")
+    return host
 
 
 class Abandoned(unittest.TestCase):
@@ -95,7 +111,7 @@ class Abandoned(unittest.TestCase):
         self.run_once(self.host(register=DURABLE), "register", 1)
         way = 'set types.registry.renamed_from = "register"'
         misspelt = self.host(self.renamed, registry={**DURABLE, "renamed_from": "regster"})
-        self.expect_refused(misspelt, "registry", "no log regster", way)
+        self.expect_refused(allow(misspelt), "registry", "no log regster", way)
         renamed = self.host(self.renamed, registry=RENAMED).start_ready()
         self.add(renamed, "registry", 2)
         renamed.kill()
@@ -127,6 +143,56 @@ class Abandoned(unittest.TestCase):
 
 
 class InFiles(Abandoned):
+    def expect_exit(self, host):
+        """Returns the two lines that the refusal offers: the one that renames, and the one that consents."""
+        self.assertEqual(78, host.process.wait(60), host.log())
+        host.says("type register is removed", "To consent")
+        rename = re.search(r'set types\.registry\.(renamed_from = "\w+")', host.log())[1]
+        return rename, re.search(r"set (application\.allow = \[.*?\])", host.log())[1]
+
+    def test_a_start_with_a_renamed_type_needs_its_former_name_or_a_consent(self):
+        former = self.host(register=DURABLE)
+        self.run_once(former, "register", 1)
+        rename, consent = self.expect_exit(self.host(self.renamed, registry=DURABLE).start())
+        self.run_once(former, "register", 2)
+        renamed = self.host(self.renamed, registry=DURABLE)
+        edit(renamed, "[types.registry]", f"[types.registry]\n{rename}")
+        self.run_once(renamed, "registry", 3)
+        self.assertEqual('application.allow = ["remove=register"]', consent)
+
+    def test_a_cluster_needs_the_consent_after_a_full_stop(self):
+        before = self.cluster(DURABLE_MODULE, register=DURABLE).start().wait_up()
+        self.add(before.hosts[0], "register", 1)
+        self.assertEqual([0, 0], [host.stop() for host in reversed(before.hosts)])
+        refused = self.cluster(self.renamed, registry=DURABLE).start()
+        ended = wait_until(lambda: [one for one in refused.hosts if one.process.poll()], "a host exits")
+        _, consent = self.expect_exit(ended[0])
+        refused.close()
+        after = self.cluster(self.renamed, registry=DURABLE)
+        for host in after.hosts:
+            allow(host, consent)
+        self.add(after.start().wait_up().hosts[0], "registry", 1)
+
+    def replace_the_file_at_its_path(self):
+        path = shutil.copy(DURABLE_MODULE, self.files / "module.so")
+        host = self.host(str(path), register=DURABLE)
+        self.run_once(host, "register", 1)
+        shutil.copy(self.renamed, path)
+        ways = ('renamed_from = "register"', 'application.allow = ["remove=register"]')
+        self.expect_why(host.start(), "registry", "no longer has the durable type register", *ways)
+        return host
+
+    def test_a_file_that_is_replaced_at_its_path_renames_no_type_silently(self):
+        host = self.replace_the_file_at_its_path()
+        self.assertEqual(0, host.stop())
+        edit(host, "[types.register]", '[types.registry]\nrenamed_from = "register"')
+        self.run_once(host, "registry", 2)
+
+    def test_a_file_that_is_replaced_at_its_path_runs_with_the_consent(self):
+        host = allow(self.replace_the_file_at_its_path())
+        host.process.send_signal(signal.SIGHUP)
+        host.wait(lambda: host.ask("registry", IDS[0], "look")[0] == 200, "the new type runs")
+
     def test_check_config_refuses_what_a_start_would(self):
         self.run_once(self.host(register=DURABLE), "register", 1)
         refusals = {

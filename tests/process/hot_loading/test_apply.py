@@ -77,6 +77,7 @@ class Apply(TallyCase):
 
         shoal("module", "rollback", "tally")
         self.assertIn("out/tally.so is pinned", shoal("app", "save", file))
+        self.assertTrue(file.read_text().startswith('# mine\nmodules = [{path = "out/tally.so", sha256 = '))
         self.assertIn("pinned to other code", shoal("apply", file))  # exits with 0 only if nothing differs
         build("1")
         self.assertNotIn("pinned", shoal("apply", file))
@@ -84,6 +85,7 @@ class Apply(TallyCase):
 
         shoal("module", "load", built)
         self.assertNotIn("pinned", shoal("app", "save", file))
+        self.assertEqual(original, file.read_text())
         shoal("apply", file)
         build("1")
         self.assertIn("~ module tally", shoal("apply", file, code=3))

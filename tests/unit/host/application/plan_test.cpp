@@ -181,6 +181,15 @@ TEST_F(PlanTest, ASourceMustNotChangeADurableTypesPartitionerOrOffsets) {
   EXPECT_THAT(refusal(fed, fed + "id = 'message'\n"), HasSubstr("set partitioner = \"crc32\""));
 }
 
+TEST_F(PlanTest, StoredDataNeedsItsConsentsWhileNothingRuns) {
+  running_.clear();
+  const std::string fed = durable_type + source_of_a;
+  const std::string times = "lateness = '1s'\nidle_after = 'never'\n";
+  EXPECT_THAT(consents(fed, fed + "key_format = 'long'\n"), ElementsAre("stored-data"));
+  EXPECT_THAT(consents(fed + times + "time = 'timestamp'", fed + times + "time = 'message'"),
+              ElementsAre("dead-letters"));
+}
+
 TEST_F(PlanTest, EachRemovalNeedsItsConsent) {
   const std::string all = durable_type + source_of_a + sink_table("out", "t");
   EXPECT_THAT(consents(all, ""), ElementsAre("remove=in", "remove=m", "remove=out"));
