@@ -64,7 +64,7 @@ void describe(Fields& fields, TellRequest& request) {
   fields
       .add("receipt", request.receipt,
            "Wait until the entity's home has accepted the message, its turn has succeeded (processed), or "
-           "the turn is committed (persisted).")
+           "the turn is committed (persisted). With none, a tell to a durable type waits for the commit too.")
       .one_of(receipt_levels)
       .optional();
 }

@@ -194,8 +194,8 @@ inline constexpr Endpoint<TellRequest, Receipt> tell_entity{{
     .right = Right::call,
     .responses = {{{200, "The requested receipt level was reached."},
                    {202,
-                    "No receipt was requested. The message has been queued, or processed if it has an "
-                    "Idempotency-Key.",
+                    "No receipt was requested. A durable entity has committed the message's turn. For any "
+                    "other, the message is queued, or processed if it has an Idempotency-Key.",
                     ResponseSpec::Body::none}}},
     .errors = message_errors,
     .accepts_idempotency_key = true,

@@ -42,7 +42,7 @@ void add_tell(const Command& command) {
   command
       .option("--receipt", request.receipt,
               "Wait until the entity's home has accepted the message, has processed it, or has committed its "
-              "turn")
+              "turn. With none, a tell to a durable type waits for the commit too")
       .one_of(management::receipt_levels);
   command.action([&]() -> Exit {
     request.timeout_ms = static_cast<std::uint32_t>(client.timeout.count());

@@ -78,11 +78,17 @@ void EntityCalls::ask(const management::EntityMessage& message,
                                               "durability of type {} is none: use \"processed\"",
                                               message.type)});
   }
-  engine::Message& asked = made.value().message;
   if (!message.receipt.empty()) {
-    asked.receipt = message.receipt == "accepted" ? engine::Receipt::accepted : engine::Receipt::processed;
+    made.value().message.receipt =
+        message.receipt == "accepted" ? engine::Receipt::accepted : engine::Receipt::processed;
   }
-  asked.deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(message.timeout_ms);
+  await(made.value(), message.timeout_ms, std::move(done));
+}
+
+void EntityCalls::await(TypedMessage& made, std::uint32_t timeout_ms,
+                        management::Callback<management::Reply> done) const {
+  engine::Message& asked = made.message;
+  asked.deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   asked.on_reply = [done = std::move(done)](Result<engine::Reply> reply) {
     if (!reply) return done(reply.error());
     engine::Reply& turn = reply.value();
@@ -90,18 +96,23 @@ void EntityCalls::ask(const management::EntityMessage& message,
       return done(management::Reply{turn.status, turn.codec, std::move(turn.body), ""});
     done(management::Reply{turn.status, turn.codec, "", std::move(turn.body)});
   };
-  if (!host_.lanes.put(*made.value().type.placement, asked))
+  if (!host_.lanes.put(*made.type.placement, asked))
     asked.on_reply(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
 }
 
 void EntityCalls::tell(const management::EntityMessage& message,
-                       const management::Callback<void>& done) const {
+                       management::Callback<management::Reply> done) const {
   auto made = make_message(message);
   if (!made) return done(made.error());
+  // A durable shard releases this receipt only after the turn's commit.
+  if (made.value().type.is_durable) {
+    made.value().message.receipt = engine::Receipt::processed;
+    return await(made.value(), message.timeout_ms, std::move(done));
+  }
   if (!host_.lanes.put(*made.value().type.placement, made.value().message)) {
     return done(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
   }
-  done(success());
+  done(management::Reply{});
 }
 
 Result<management::TypeDescription> EntityCalls::describe_type(const std::string& type) const {

@@ -2,6 +2,7 @@
 // EntityCalls sends the asks and tells of outside callers to the lanes, which route them to their entities'
 // homes. [any-thread]
 
+#include <cstdint>
 #include <string>
 
 #include "host/engine/messages/message.hpp"
@@ -29,7 +30,10 @@ class EntityCalls {
 
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   void ask(const management::EntityMessage& message, management::Callback<management::Reply> done) const;
-  void tell(const management::EntityMessage& message, const management::Callback<void>& done) const;
+  void tell(const management::EntityMessage& message, management::Callback<management::Reply> done) const;
+  // Sends the message as an ask, which its entity or, for a receipt, that entity's lane answers.
+  void await(TypedMessage& made, std::uint32_t timeout_ms,
+             management::Callback<management::Reply> done) const;
 
   HostParts& host_;
   ForeignTypes foreign_types_{host_.config, host_.shards, host_.lanes, host_.types};

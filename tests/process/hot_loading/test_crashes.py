@@ -90,7 +90,7 @@ class Crashes(CrashCase):
 
     def test_a_hung_lane_blocks_no_load(self):
         host = self.start("1 hang-add", turn_warning="100ms")
-        host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')
+        self.addCleanup(host.begin_ask("tally", "hangs", "add", {"by": 1}).close)
         host.wait(lambda: "entity hangs" in host.get("/readyz")[1], "the turn hangs")
         self.post_load(host, 202, "2", "switching")
         host.kill()
@@ -131,10 +131,12 @@ class Crashes(CrashCase):
     def test_a_suspension_ends_by_command_or_with_a_new_version(self):
         host = self.start()
         self.suspend(host, IDS[:5])
-        self.assertEqual(0, host.shoal("tell", "tally", "a", "crash", "{}")[0])
+        self.assertIn("HTTP 503", host.shoal("tell", "tally", "a", "crash", "{}")[2])
         self.assertEqual(503, host.ask("tally", "a", "look")[0])
         host.shoal("type", "resume", "tally")
-        self.restart_after_crash(host)  # the tell has waited
+        host.wait(lambda: host.ask("tally", "a", "look")[0] == 200, "the type runs")
+        host.shoal("tell", "tally", "a", "crash", "{}")
+        self.restart_after_crash(host)
         self.suspend(host, IDS[5:9])
         self.load(host, "2")
         self.assert_all(host, 1, "2")

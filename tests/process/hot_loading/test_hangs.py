@@ -3,6 +3,7 @@ real members, with a short node.turn_timeout."""
 
 import contextlib
 import itertools
+import json
 import signal
 import unittest
 
@@ -23,8 +24,11 @@ class ExitsAndHangsInACluster(ClusterCase):
         self.load(self.hosts[0], "2 cents loop-add")
         for host, entity in itertools.product(self.hosts, IDS):
             with contextlib.suppress(OSError):
-                body = {"message": "add", "body": {"by": 0}}
-                host.request("POST", f"/v1/entities/tally/{entity}/tell", body)
+                # A turn that hangs sends no response, and with this receipt it is not retried.
+                tell = json.dumps({"message": "add", "body": {"by": 0}, "receipt": "accepted"})
+                connection = self.enterContext(contextlib.closing(host.connect()))
+                headers = {"Content-Type": "application/json"}
+                connection.request("POST", f"/v1/entities/tally/{entity}/tell", tell, headers)
         aborted = []
 
         def has_recovered():

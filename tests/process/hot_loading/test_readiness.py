@@ -184,7 +184,7 @@ class Replacements(ScoringCase):
         cluster.start().wait_up()
         first.wait(lambda: first.ask("scorer", "a", "score")[0] == 200, "the type runs")
         self.wait_scores(first, ("fatal", 1))
-        first.shoal("tell", "scorer", "poison", "score", "{}")
+        first.shoal("tell", "scorer", "poison", "score", "{}", "--receipt", "accepted")
         ended = wait_until(lambda: [one for one in cluster.hosts if one.process.poll()], "a host crashes")
         survivor = next(host for host in cluster.hosts if host not in ended)
         survivor.wait(lambda: "model 1 is too old" in survivor.get("/healthz")[1], "the rollback waits")

@@ -41,7 +41,7 @@ class Replacement(TallyCase):
         host = self.start(turn_warning="100ms")
         self.assert_all(host, 1, "1")
         self.load(host, "2 hang-add")
-        host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')
+        self.addCleanup(host.begin_ask("tally", "hangs", "add", {"by": 1}).close)
         host.wait(lambda: "entity hangs" in host.get("/readyz")[1], "the turn hangs")
         self.post(host, 202, f"{ROUTE}/rollback", {}, "switching")
         self.assertIn("module tally 2 hang-add or 1", host.get("/readyz")[1])

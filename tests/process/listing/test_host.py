@@ -107,8 +107,8 @@ class Listing(unittest.TestCase):
         note = host.shoal("entity", "show", "evented", "a")[2]
         self.assertRegex(note, r"etag \w{16}\n.*reminder renew: due .*\n.*open ask act to stated/silent")
         for _ in range(100):
-            tell = {"message": "act", "body": {"what": "stash"}}
-            self.assertEqual(202, host.request("POST", "/v1/entities/stated/silent/tell", tell)[0])
+            tell = {"message": "act", "body": {"what": "stash"}, "receipt": "accepted"}
+            self.assertEqual(200, host.request("POST", "/v1/entities/stated/silent/tell", tell)[0])
 
         def queue():
             shown = json.loads(host.get("/v1/entities/stated/silent")[1])

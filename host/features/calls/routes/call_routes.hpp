@@ -18,7 +18,7 @@ struct EntityMessage {
   std::string message;
   std::string body;
   shoal_codec codec = SHOAL_CODEC_JSON;
-  std::uint32_t timeout_ms = 0;  // 1..86,400,000 for an ask or a tell with a receipt; otherwise 0
+  std::uint32_t timeout_ms = 0;  // 1..86,400,000
   // The acknowledgement that a tell requests: "accepted", "processed", "persisted", or empty for none.
   std::string receipt;
   std::string traceparent;      // W3C trace context; may be empty
@@ -42,8 +42,9 @@ struct Reply {
 // It also sends a tell that requests a receipt. The reply is then OK once the requested level of
 // acknowledgement is reached, or UNSUPPORTED if the host cannot provide that level.
 using AskEntity = Async<Reply, EntityMessage>;
-// Completes when the message is queued in the entity's shard, before the entity handles the message.
-using TellEntity = Async<void, EntityMessage>;
+// Sends a tell that requests no receipt. For a durable type, it completes like one with the receipt
+// `persisted`. For any other, the reply is OK as soon as the message is queued.
+using TellEntity = Async<Reply, EntityMessage>;
 
 void add_call_routes(RouteTable& routes, const AskEntity& ask, const TellEntity& tell);
 void add_type_routes(RouteTable& routes, const DescribeType& describe_type);

@@ -75,18 +75,10 @@ Handling handle_tell(const AskEntity& ask, const TellEntity& tell, TellRequest r
   if (!parsed) return call.refuse(parsed.error());
   if (!call.context.deliver) return call.no_capacity();
   EntityMessage message = std::move(parsed).value();
-  if (level == "none" && message.idempotency_key.empty()) {
-    message.timeout_ms = 0;
-    tell(std::move(message), [context = call.context](Result<void> result) {
-      context.deliver([result = std::move(result), target = context.target] {
-        return result ? Response{202, {}, {}, {}} : problem(result.error(), target);
-      });
-    });
-    return wait_for(timeout);
-  }
   // Only the entity's home knows whether a key is new, so a tell with a key waits for its turn.
-  message.receipt = level == "none" ? "processed" : level;
-  ask(std::move(message), [context = call.context, level](Result<Reply> result) {
+  const bool has_receipt = level != "none" || !message.idempotency_key.empty();
+  if (has_receipt) message.receipt = level == "none" ? "processed" : level;
+  (has_receipt ? ask : tell)(std::move(message), [context = call.context, level](Result<Reply> result) {
     context.deliver([result = std::move(result), level, target = context.target] {
       return receipt_response(result, level, target);
     });

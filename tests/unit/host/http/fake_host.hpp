@@ -181,7 +181,7 @@ class FakeHost {
     }
   }
 
-  void tell(EntityMessage message, Callback<void> done) {
+  void tell(EntityMessage message, Callback<Reply> done) {
     told.push_back(std::move(message));
     done(tell_result);
   }
@@ -298,7 +298,7 @@ class FakeHost {
   std::vector<ModuleInfo> module_list;
   Result<ModuleAnswer> load_result = ModuleAnswer{};  // of every command for a module
   Result<Reply> ask_result = Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "{\"flights\":3}", ""};
-  Result<void> tell_result = success();
+  Result<Reply> tell_result = Reply{};
   Result<std::vector<std::string>> list_result = std::vector<std::string>{};
   Result<std::string> describe_result = std::string("{}");
   Result<std::vector<std::string>> history_result = std::vector<std::string>{};

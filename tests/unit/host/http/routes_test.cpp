@@ -82,9 +82,10 @@ TEST_F(RoutesTest, ErrorsOfTheHostHaveTheirStatus) {
     host_.unpark_result = cause;
     expect_problem(post("/v1/modules", load_body()), status, name);
     const bool is_in_doubt = code == ErrorCode::unreachable;
-    expect_problem(post("/v1/entities/aircraft/N1/ask", "{\"message\":\"m\"}"), is_in_doubt ? 504 : status,
-                   is_in_doubt ? "in_doubt" : name);
-    expect_problem(post("/v1/entities/aircraft/N1/tell", "{\"message\":\"m\"}"), status, name);
+    for (const std::string verb : {"ask", "tell"}) {
+      expect_problem(post("/v1/entities/aircraft/N1/" + verb, "{\"message\":\"m\"}"),
+                     is_in_doubt ? 504 : status, is_in_doubt ? "in_doubt" : name);
+    }
     expect_problem(get("/v1/entities/aircraft"), status, name);
     expect_problem(get("/v1/entities/aircraft/N1"), status, name);
     expect_problem(get("/v1/parked/aircraft"), status, name);
@@ -225,7 +226,7 @@ TEST_F(RoutesTest, Tells) {
   EXPECT_EQ(response.content_type, "");
   ASSERT_EQ(host_.told.size(), 1U);
   EXPECT_EQ(host_.told[0].body, "[1]");
-  EXPECT_EQ(host_.told[0].timeout_ms, 0U);
+  EXPECT_EQ(host_.told[0].timeout_ms, 5'000U);
   EXPECT_EQ(timeout_, std::chrono::milliseconds(5'000));
 }
 

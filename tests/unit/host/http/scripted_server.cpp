@@ -259,11 +259,7 @@ class ScriptedHost {
     }
     done(answer_to(message.message, reply));
   }
-  void tell(EntityMessage message, Callback<void> done) {
-    const auto found = codes.find(message.message);
-    if (found == codes.end()) return done(success());
-    done(error(found->second, "as the test asked for"));
-  }
+  void tell(EntityMessage message, Callback<Reply> done) { ask(std::move(message), std::move(done)); }
   void list_entities(std::string type, std::size_t limit, Callback<std::vector<std::string>> done) {
     std::vector<std::string> ids{"N1", "a b", "\xff"};
     ids.resize(std::min(ids.size(), limit));
