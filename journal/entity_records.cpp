@@ -9,8 +9,9 @@ namespace shoal::journal {
 namespace {
 
 bool is_of(const Effects& effects, std::string_view entity) {
-  return std::any_of(effects.reminders.begin(), effects.reminders.end(),
-                     [&](const Reminder& reminder) { return reminder.entity == entity; });
+  return std::any_of(effects.reminders.begin(), effects.reminders.end(), [&](const Reminder& reminder) {
+    return reminder.entity == entity && !reminder.is_of_request();
+  });
 }
 
 bool has(std::span<const std::string_view> entities, std::string_view entity) {

@@ -115,15 +115,19 @@ struct PendingEmit {
 inline constexpr std::int64_t reminder_cancelled = -1;
 inline constexpr std::int64_t row_put = -2;
 inline constexpr std::int64_t row_erased = -3;
+inline constexpr std::int64_t request_key = -4;
+inline constexpr std::int64_t request_reply = -5;
 
 // A change to a reminder or to a row. A row is logged as a reminder without a due time: `name` is its key,
-// and `payload` is its value.
+// and `payload` is its value. So are an outside caller's idempotency key, which outlasts the erasure of its
+// entity, and the reply to that request.
 struct Reminder {
   bool is_row() const { return due_ms == row_put || due_ms == row_erased; }
+  bool is_of_request() const { return due_ms == request_key || due_ms == request_reply; }
 
   std::string_view entity;
   std::string_view name;
-  std::int64_t due_ms = 0;  // Unix time, or one of the three constants above
+  std::int64_t due_ms = 0;  // Unix time, or one of the constants above
   std::string_view payload;
   friend bool operator==(const Reminder&, const Reminder&) = default;
 };

@@ -168,6 +168,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     shard_tables/row_write_back.cpp
     shard_tables/rows.cpp
     shard_tables/store_reader.cpp
+    shard_tables/stored_keys.cpp
     shard_tables/stored_times.cpp
     shard_tables/source_positions.cpp
     shard_tables/tell_arrivals.cpp

@@ -175,6 +175,7 @@ void Lane::tick() {
   forwards_.tick();
   messages_.replies().tick();
   ctx_.shards.expire_requests(ctx_.steady_ns());
+  ctx_.shards.expire_keys((ctx_.steady_ns() + ctx_.wall_clock_ahead_ns) / ns_per_ms);
   outflow_.outputs().retry_refused();
   due_.passivate_idle();
   tick_parts(TickStage::before_writes);

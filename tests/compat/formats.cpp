@@ -14,6 +14,7 @@
 #include "host/engine/messages/stored_message.hpp"
 #include "host/engine/remote/wire.hpp"
 #include "host/engine/replicas/pull_wire.hpp"
+#include "host/engine/shard_tables/stored_keys.hpp"
 #include "host/engine/turns/crash.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/engine/turns/turn_trace.hpp"
@@ -126,6 +127,9 @@ void print_records() {
   const SourcePosition newest[] = {{9, 5, timestamp_offset, 0, 1'704}};
   effects.sources = newest;
   sample("record.timestamp", RecordBody{States{states, effects}}, read, write_record);
+  const Reminder keys[] = {{"a", "key", request_key, "outcome"}, {"a", "key", request_reply, "reply"}};
+  if (cluster::active_version() >= engine::stored_keys_version)
+    sample("record.keys", RecordBody{CheckpointPart{{}, {}, keys}}, read, write_record);
 }
 
 void print_kafka_message() {

@@ -66,6 +66,7 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   made.stalled_bytes = options.stalled_bytes;
   made.tell_times = options.tell_times;
   made.requests = plan.policy.requests;
+  made.requests.has_store = store != nullptr && !plan.policy.is_replicated();
   made.row_budget = plan.policy.row_budget;
   made.save_meter = &type.memory->saves;
   made.edges = &type.memory->edges();

@@ -239,6 +239,17 @@ void ShardTable::expire_requests(std::int64_t now_ns) const {
   });
 }
 
+void ShardTable::expire_keys(std::int64_t unix_ms) const {
+  for (const LaneType& type : types()) {
+    if (type.plan.policy.durability == Durability::none) continue;
+    type.for_each_with_readers([unix_ms](Shard& shard) {
+      const bool is_readable = shard.states().is_store_open() || !shard.states().ledger().has_store();
+      if (is_readable && (shard.is_open() || shard.journal()->is_reading_ahead()))
+        shard.journal()->tables().keys.expire(unix_ms);
+    });
+  }
+}
+
 void ShardTable::publish_loads() const {
   for (const LaneType& type : types()) {
     if (type.plan.loads == nullptr) continue;

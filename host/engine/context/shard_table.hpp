@@ -135,6 +135,8 @@ class ShardTable {
   // Passes the current time to each open shard's request deduplication and open asks, and frees some stored
   // request outcomes that have expired.
   void expire_requests(std::int64_t now_ns) const;
+  // Deletes some of the expired StoredKeys, also those of shards that are read ahead.
+  void expire_keys(std::int64_t unix_ms) const;
   // Publishes each shard's load to other threads, if load is measured.
   void publish_loads() const;
 

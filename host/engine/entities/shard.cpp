@@ -532,7 +532,7 @@ std::uint64_t Shard::memory_bytes() const {
   const StoredStates& states = states_.ledger();
   const std::uint64_t items =
       std::max<std::uint64_t>(entities_.size() + states.size(), states.stored_count()) +
-      journal()->rows().size() + journal()->reminders().size();
+      journal()->rows().size() + journal()->reminders().size() + journal()->tables().keys.size();
   const std::uint64_t state_bytes = items == 0 ? 0 : journal()->checkpoint().bytes() / items;
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + journal()->tables().bytes() +
          ordered_asks().bytes();

@@ -38,10 +38,10 @@ void want_checkpoint(LaneContext& ctx) {
 // of the store takes one step per tick, which therefore has that size.
 void write_checkpoint(LaneContext& ctx, Shard& shard, std::size_t share) {
   ShardJournal& journal = *shard.journal();
-  const bool reads_store = journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
-                           !shard.states().ledger().knows_ids();
+  const bool reads_store = journal.tables().has_holes() || !shard.states().ledger().knows_ids();
   if (reads_store) share = std::min(share, stored_bytes_a_tick);
-  const bool has_many_rows = reads_store || journal.rows().bytes() >= shard_bytes_a_tick;
+  const bool has_many_rows =
+      reads_store || journal.rows().bytes() + journal.tables().keys.bytes() >= shard_bytes_a_tick;
   const std::size_t end = journal.log().total_bytes() + share;
   while (shard.checkpoint().write(reads_store ? share : std::min(share, shard_bytes_a_tick))) {
     if (!has_many_rows || journal.log().total_bytes() + shard_bytes_a_tick > end || !ctx.log->has_capacity())

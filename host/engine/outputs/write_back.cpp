@@ -75,7 +75,7 @@ bool WriteBack::step() {
     if (share > 0) journal.reminders().free_erased(erased_rows_freed_for_memory);
     if (ctx_.log->has_capacity()) has_worked |= shard.light_checkpoint().step();
     has_worked |= shard.states().write_back_rows(share);
-    row_bytes += journal.rows().bytes() + journal.reminders().bytes();
+    row_bytes += journal.tables().row_bytes();
     const bool is_writing = shard.light_checkpoint().is_under_way() || shard.states().has_rows_to_write();
     is_under_way_ = is_under_way_ || is_writing;
     if (journal.has_unsubmitted() && (is_writing || shard.states().awaits_light_checkpoint()))

@@ -28,10 +28,10 @@ void NextRecord::add_tell(const TellMark& tell) const {
   needs_.positions.stage(needs_.tells.position_of(tell));
 }
 
-void NextRecord::add_requests(Turn& turn) const {
+void NextRecord::add_requests(Turn& turn) {
   needs_.asks.collect(turn);
   if (const std::uint64_t ended = turn.durable()->ended_ask(); ended != 0) needs_.asks.stage_end(ended);
-  needs_.requests.stage(turn);
+  needs_.requests.stage(turn, rows_);
   letters().stage(turn);
 }
 

@@ -124,6 +124,8 @@ class NextRecord {
     const DurableTurn& recorded = *turn.durable();
     for (std::size_t i = 0; i < recorded.reminders(); ++i) needs_.reminders.apply(id, recorded.reminder(i));
     if (needs_.tells.is_finished_by(turn)) needs_.tells.hold(turn.message()->tell_mark());
+    // A turn that erases its entity still stores its own reply.
+    if (turn.erases()) needs_.requests.erase_replies(id);
     if (recorded.message_bytes() == 0) return;
     needs_.requests.accept();
     letters().accept(turn);
@@ -146,7 +148,7 @@ class NextRecord {
   };
 
   void add_rows_and_reminders(const DurableTurn& recorded, std::string_view id);
-  void add_requests(Turn& turn) const;
+  void add_requests(Turn& turn);
   std::size_t notes_max() const;
   void view_emits();
   void view_emit(OutboxRecord record);

@@ -103,6 +103,7 @@ void ShardJournal::replay(const journal::RecordHeader& header, const journal::Ef
   for (const std::string_view id : effects.erased) {
     tables_.reminders.erase(id);
     tables_.rows.erase(id);
+    tables_.keys.erase_replies(id);
   }
   replay(effects.reminders);
   tables_.requests.replay(effects.answers);
@@ -130,6 +131,7 @@ bool ShardJournal::has_stored(const journal::Reminder& item) {
     return row != nullptr && row->value() == item.payload;
   }
   if (item.is_row()) return false;
+  if (item.is_of_request()) return tables_.keys.contains(item);
   const auto reminder = tables_.reminders.find(item.entity, item.name);
   return reminder && reminder->due_ms == item.due_ms && reminder->content == item.payload;
 }
@@ -140,6 +142,8 @@ void ShardJournal::replay(std::span<const journal::Reminder> changes) {
       tables_.rows.put(change.entity, change.name, change.payload);
     } else if (change.due_ms == journal::row_erased) {
       tables_.rows.erase(change.entity, change.name);
+    } else if (change.is_of_request()) {
+      tables_.keys.apply(change);
     } else {
       tables_.reminders.apply(change.entity, {change.name, change.due_ms, change.payload});
     }
@@ -268,7 +272,10 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
       (settles_letter || lacks_dead_letter(turn) || tables_.tells.is_finished_by(turn)) &&
       !dead_letters_.add_to_turn(turn)) [[unlikely]]
     return SHOAL_STATUS_OVERLOADED;
-  if (turn.changed() || turn.input().is_request()) tables_.requests.prepare(turn);
+  if ((turn.changed() || turn.input().is_request()) && !tables_.requests.prepare(turn)) [[unlikely]] {
+    turn.discard_for_store();
+    return SHOAL_STATUS_RETRY;
+  }
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
   if (tables_.requests.has_prepared()) tables_.requests.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
@@ -382,6 +389,7 @@ Result<void> ShardJournal::stage_erasure(Turn& turn, std::string_view id, std::i
   add_part(turn);
   turn.sent_is_recorded();
   next_.add_erasure(id);
+  tables_.keys.erase_replies(id);
   forget(id);
   return success();
 }

@@ -15,7 +15,8 @@
 namespace shoal::engine {
 namespace {
 
-constexpr std::size_t answer_bytes_beside = 64;  // the maximum overhead of an outcome in a record
+constexpr std::size_t answer_bytes_beside = 64;       // the maximum overhead of an outcome in a record
+constexpr std::size_t stored_key_bytes_beside = 192;  // likewise in StoredKeys, without the id
 // Caller's keys alone never make the shard reject the host's ask ids.
 constexpr std::uint64_t ask_id_budget_factor = 2;
 
@@ -46,8 +47,9 @@ void forward_again(Turn& turn, std::string_view forward) {
   std::optional<EnvelopeParts> ask = take_stored_ask(fields);
   const Catalogue::Entry* target =
       ask && !ask->id.empty() ? turn.options().catalogue->find(ask->type) : nullptr;
-  if (target == nullptr || ask->shard.value >= target->placement->shard_count())
+  if (target == nullptr)
     return reply_in_doubt(turn, "the request was forwarded and may have run; it cannot be forwarded again");
+  ask->shard = target->placement->place(to_bytes(ask->id));  // the type may have been resharded since
   ask->is_to_durable = (flags & forward_to_durable) != 0;
   // A log retains keys longer than a non-durable type does in memory.
   const bool outlasts_target = turn.options().catalogue->at(turn.message()->type()).is_durable;
@@ -141,18 +143,25 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
     const XXH128_hash_t hash = XXH3_128bits_withSeed(
         key.data(), key.size(), request.hash() + (request.inherits_key() ? request.hops() : 0));
     const shoal_bytes body = request.body();
-    names.all[names.count++] = {{hash.high64, RequestKey::low_of(hash.low64, token_share_of(key))},
-                                XXH3_64bits_withSeed(body.data, body.size, request.message().value),
-                                request.inherits_key() ? window_.forwarded_window_ms() : window_.window_ms(),
-                                false,
-                                request.is_retrying()};
+    names.all[names.count++] = {
+        {hash.high64, RequestKey::low_of(hash.low64, token_share_of(key))},
+        XXH3_64bits_withSeed(body.data, body.size, request.message().value),
+        request.inherits_key() ? window_.forwarded_window_ms() : window_.window_ms(),
+        false,
+        request.is_retrying(),
+        stored_ != nullptr && request.is_external() ? request.id() : std::string_view()};
   }
   return names;
 }
 
-// Whether the window already has an outcome under this name, or a later ask in the same slot.
+const RequestEntry* ShardRequests::find(const Name& name) const {
+  const RequestEntry* stored = name.entity.empty() ? nullptr : stored_->find({name.entity, name.key});
+  return stored != nullptr ? stored : latest_entry(window_, name);
+}
+
+// Whether the shard already has an outcome under this name, or a later ask in the same slot.
 bool ShardRequests::is_superseded(const Name& name) const {
-  const RequestEntry* known = latest_entry(window_, name);
+  const RequestEntry* known = find(name);
   if (known == nullptr) return false;
   if (name.is_ask_id && known->check != name.check) return known->check > name.check;
   return known->outcome.state != RequestState::running;
@@ -166,7 +175,7 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
   bool is_full = false;
   bool is_share_used_up = false;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
-    const RequestEntry* known = latest_entry(window_, name);
+    const RequestEntry* known = find(name);
     if (known != nullptr && turn.letter() != nullptr && known->outcome.state == RequestState::refused) {
       window_.erase(name.key);  // that refusal is what is being replayed
     } else if (known == nullptr) {
@@ -224,7 +233,8 @@ void ShardRequests::settle(const Turn& turn, const TurnResult& result) {
     if (name.is_ask_id && !waits) end_running_ask(window_, name);  // `accept` has kept any effect's outcome
     if (is_superseded(name)) continue;
     if (waits) {
-      window_.put(running_key_of(name), {name.check, name.retention_ms});
+      const std::int64_t retention_ms = name.entity.empty() ? name.retention_ms : stored_key_retention_ms;
+      window_.put(running_key_of(name), {name.check, retention_ms});
     } else if (!name.is_ask_id) {
       window_.put(name.key, {name.check, name.retention_ms, outcome_of(turn)});
     }
@@ -258,11 +268,36 @@ void ShardRequests::keep_deferred_replies(const Turn& turn) {
       turn, [this](const RequestKey& key, RequestEntry entry) { window_.put(key, std::move(entry)); });
 }
 
-// A repeat is logged even without an effect, or a delayed earlier attempt could still have one.
-void ShardRequests::prepare(const Turn& turn) {
+// Two replies are kept only for the window. That of an erasing turn may contain the erased state. A forward
+// under the entity's own request id must not be repeated after its target has forgotten that id.
+StoredKeys::Place ShardRequests::place_of(const Turn& turn, StoredKeys::Key key,
+                                          const Envelope* answer) const {
+  const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
+  const bool is_brief =
+      turn.erases() || (answer != nullptr && answer->is_message() && !answer->is_external());
+  return {std::move(key), now_ms + stored_key_retention_ms,
+          now_ms + (is_brief ? window_.window_ms() : stored_key_retention_ms)};
+}
+
+void ShardRequests::prepare_deferred(const Turn& turn) {
   for_each_deferred(turn, [this](const RequestKey& key, RequestEntry entry) {
     prepared_.push_back({key, std::move(entry)});
   });
+  if (!turn.changed() || stored_ == nullptr) return;
+  for (const DeferredReply& reply : turn.changes().replies) {
+    for (StoredKeys::Key& key : stored_->deferred_to(reply.token)) {
+      const RequestEntry* waiting = stored_->find(key);
+      if (waiting == nullptr) continue;
+      prepared_.push_back({.key = {},
+                           .entry = {waiting->check, 0, replied(reply.status, reply.codec, reply.body)},
+                           .place = place_of(turn, std::move(key), nullptr)});
+    }
+  }
+}
+
+// A repeat is logged even without an effect, or a delayed earlier attempt could still have one.
+bool ShardRequests::prepare(const Turn& turn) {
+  prepare_deferred(turn);
   bool needs_record = has_prepared();
   const Envelope* request = turn.message();
   if (request != nullptr && request->is_request() && finishes(turn)) {
@@ -276,29 +311,49 @@ void ShardRequests::prepare(const Turn& turn) {
           {name.key,
            {name.check, name.retention_ms, is_copied_later ? RequestOutcome{} : outcome_of(turn)},
            is_copied_later});
+      if (!name.entity.empty() && cluster::active_version() >= stored_keys_version)
+        prepared_.back().place = place_of(turn, {name.entity, name.key}, reply);
       if (name.may_run_again && asks_for_retry(turn)) continue;
       needs_record = needs_record || request->is_repeat() || has_unlogged_effects(turn);
     }
   }
+  if (stored_ != nullptr && stored_->has_failed()) {
+    drop_prepared();
+    return false;
+  }
   for (const Staged& one : prepared_) {
     const std::size_t body_bytes =
         one.lacks_reply ? turn.answer()->body().size : one.entry.outcome.body.size();
-    turn.durable()->add_message_bytes(answer_bytes_beside + body_bytes);
+    const std::size_t bytes_beside =
+        one.place ? stored_key_bytes_beside + 2 * one.place->key.entity.size() : answer_bytes_beside;
+    turn.durable()->add_message_bytes(bytes_beside + body_bytes);
   }
   if (needs_record) turn.durable()->require_record(0);
+  return true;
 }
 
-void ShardRequests::stage(const Turn& turn) {
+void ShardRequests::stage(const Turn& turn, StagedRows& rows) {
   for (Staged& one : prepared_) {
     if (std::exchange(one.lacks_reply, false)) one.entry.outcome = outcome_of(turn);
-    staged_.push_back(one);
+    if (one.place) {
+      StoredKeys::for_each_item(*one.place, one.entry,
+                                [&rows](const journal::Reminder& item) { rows.add(item); });
+    } else {
+      staged_.push_back(one);
+    }
   }
 }
 
 void ShardRequests::accept() {
   for (Staged& one : prepared_) {
-    one.entry.is_logged = true;
-    window_.put(one.key, std::move(one.entry));
+    if (one.place) {
+      window_.erase(one.key);  // the request may have been queued
+      StoredKeys::for_each_item(*one.place, one.entry,
+                                [this](const journal::Reminder& item) { stored_->apply(item); });
+    } else {
+      one.entry.is_logged = true;
+      window_.put(one.key, std::move(one.entry));
+    }
   }
   drop_prepared();
 }

@@ -12,11 +12,14 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "host/engine/counters/dead_letter.hpp"
 #include "host/engine/shard_log/shard_letters.hpp"
+#include "host/engine/shard_log/staged_rows.hpp"
 #include "host/engine/shard_tables/request_window.hpp"
+#include "host/engine/shard_tables/stored_keys.hpp"
 #include "host/engine/turns/turn.hpp"
 #include "host/engine/turns/turn_result.hpp"
 #include "journal/record.hpp"
@@ -29,9 +32,11 @@ inline constexpr std::int64_t logged_ask_retention_ms = std::int64_t{7} * 24 * 6
 
 class ShardRequests {
  public:
-  // `retained_limit_bytes` is the size of the largest reply that is stored.
-  ShardRequests(RequestWindow::Options options, std::size_t retained_limit_bytes)
-      : window_(std::move(options)), retained_limit_bytes_(retained_limit_bytes) {}
+  // `retained_limit_bytes` is the size of the largest reply that is stored. `stored` is null for a shard
+  // without a log, and must outlive this object.
+  ShardRequests(RequestWindow::Options options, std::size_t retained_limit_bytes,
+                StoredKeys* stored = nullptr)
+      : window_(std::move(options)), stored_(stored), retained_limit_bytes_(retained_limit_bytes) {}
 
   RequestWindow& window() { return window_; }
   // Replayed dead letters are deduplicated in the same steps as requests, but never expire.
@@ -52,13 +57,18 @@ class ShardRequests {
 
   // --- For a shard with a log; call these functions in this order
   // Computes the request outcomes of a successful turn, and reserves space for them in the turn's
-  // DurableTurn.
-  void prepare(const Turn& turn);
+  // DurableTurn. Returns false, and prepares nothing, if a read of the state store has failed.
+  bool prepare(const Turn& turn);
   bool has_prepared() const { return !prepared_.empty(); }
   // Stages (buffers) the prepared outcomes for the next log record. `turn` is the one given to `prepare`.
-  void stage(const Turn& turn);
+  // Those for StoredKeys go to `rows`.
+  void stage(const Turn& turn, StagedRows& rows);
   // Makes the outcomes take effect. Call it once the turn's log record is sure to be appended.
   void accept();
+  // Called when the entity's erasure is sure to be appended.
+  void erase_replies(std::string_view id) const {
+    if (stored_ != nullptr) stored_->erase_replies(id);
+  }
   void drop_prepared() { prepared_.clear(); }
   bool has_staged() const { return !staged_.empty() || letters_.has_marks(); }
   // Returns the staged outcomes for the next log record. The span is valid until the next call of any method.
@@ -88,6 +98,8 @@ class ShardRequests {
     // Whether the request runs again after the entity has replied `overloaded` or `unavailable`. An ordinary
     // ask ends with such a reply, so its delayed attempts must not run.
     bool may_run_again = false;
+    // The entity's id if the name is an outside caller's key and the shard has a log; otherwise empty.
+    std::string_view entity{};
   };
   struct Names {
     const Name* begin() const { return all.data(); }
@@ -99,20 +111,25 @@ class ShardRequests {
   struct Staged {
     RequestKey key;
     RequestEntry entry;
-    bool lacks_reply = false;  // `stage` has yet to copy the turn's reply into the outcome
+    bool lacks_reply = false;                  // `stage` has yet to copy the turn's reply into the outcome
+    std::optional<StoredKeys::Place> place{};  // set if the outcome is for StoredKeys
   };
   using KeyBytes = std::array<char, 2 * sizeof(std::uint64_t)>;
 
   Names names_of(const Envelope& request, std::int64_t now_ns) const;
+  const RequestEntry* find(const Name& name) const;
   bool is_superseded(const Name& name) const;
   RequestOutcome outcome_of(const Turn& turn) const;
   RequestOutcome replied(shoal_status status, shoal_codec codec, std::string_view body) const;
   template <class Use>
   void for_each_deferred(const Turn& turn, Use&& use) const;
+  StoredKeys::Place place_of(const Turn& turn, StoredKeys::Key key, const Envelope* answer) const;
+  void prepare_deferred(const Turn& turn);
   void add_view(const RequestKey& key, const RequestEntry& entry, std::int64_t retention_ms);
   std::span<const journal::AskAnswer> views();
 
   RequestWindow window_;
+  StoredKeys* stored_;
   ShardLetters letters_;
   std::size_t retained_limit_bytes_;
   std::vector<Staged> prepared_;  // the outcomes of the current turn

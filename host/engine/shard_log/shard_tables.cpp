@@ -1,5 +1,6 @@
 #include "host/engine/shard_log/shard_tables.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace shoal::engine {
@@ -25,7 +26,8 @@ ShardTables::ShardTables(const Options& options)
       tells({std::string(options.type), options.log.shard().type, options.log.shard().shard,
              options.tell_times},
             positions.logged()),
-      requests(options.requests, journal::answer_bytes_max),
+      keys(options.requests, options.row_budget, store),
+      requests(options.requests, journal::answer_bytes_max, &keys),
       reminders(options.row_budget, &store),
       rows(Rows::Options{options.row_budget, &store}),
       remembered(options.log),
@@ -81,6 +83,14 @@ bool ShardTables::drop_some() {
     if constexpr (FreedInSteps<Table>) is_freed = is_freed && table.drop_some();
   });
   return is_freed;
+}
+
+bool ShardTables::has_holes() { return std::ranges::any_of(write_backs(), &RowWriteBack::has_holes); }
+
+void ShardTables::resume_stored(std::span<const journal::RowCount> counts) {
+  rows.write_back().resume(counts);
+  reminders.resume_stored(counts);
+  keys.resume_stored(counts);
 }
 
 }  // namespace shoal::engine

@@ -5,8 +5,10 @@
 //
 // An instance is owned by the shard's journal, and cannot be moved. [lane]
 
+#include <array>
 #include <concepts>
 #include <cstddef>
+#include <span>
 #include <string_view>
 
 #include "host/engine/shard_log/annotation_log.hpp"
@@ -59,6 +61,15 @@ class ShardTables {
   // Frees some memory, and returns true when all is freed. Requires: the log is closed.
   bool drop_some();
 
+  // --- For the tables that are evicted to the state store: rows, reminders and keys
+  std::array<RowWriteBack*, 3> write_backs() {
+    return {&rows.write_back(), &reminders.write_back(), &keys.write_back()};
+  }
+  // See RowWriteBack.
+  bool has_holes();
+  void resume_stored(std::span<const journal::RowCount> counts);
+  std::size_t row_bytes() const { return rows.bytes() + reminders.bytes() + keys.bytes(); }
+
   LastChanges* const last_changes;
   StoreReader store;
   Positions positions;
@@ -66,6 +77,7 @@ class ShardTables {
   TransactionalEmits transactions;
   ShardTells tells;
   OpenAsks asks;
+  StoredKeys keys;
   ShardRequests requests;
   Reminders reminders;
   Rows rows;
@@ -86,6 +98,7 @@ class ShardTables {
     visit(self.remembered);
     visit(self.reminders);
     visit(self.rows);
+    visit(self.keys);
     visit(self.requests);
     visit(self.deliveries);  // must be last, because it is written in the step that ends the checkpoint
   }

@@ -9,6 +9,8 @@
 namespace shoal::engine {
 
 void StagedRows::add(const journal::Reminder& change) {
+  if (change.is_of_request()) [[unlikely]]
+    return add(change, change.due_ms == journal::request_key ? Kind::request_key : Kind::request_reply);
   add(change, change.is_row() ? Kind::row : Kind::reminder);
 }
 
@@ -52,7 +54,8 @@ std::span<const journal::Reminder> StagedRows::coalesce() {
     const journal::Reminder change = view_of(*entry);
     const bool is_replaced = std::exchange(find_later(change, entry->kind), &*entry) != nullptr;
     has_erasures |= entry->kind == Kind::erasure;
-    if (is_replaced || (has_erasures && find_later({change.entity, {}, 0, {}}, Kind::erasure) != nullptr))
+    const bool may_be_erased = has_erasures && entry->kind != Kind::request_key;
+    if (is_replaced || (may_be_erased && find_later({change.entity, {}, 0, {}}, Kind::erasure) != nullptr))
       continue;
     views_.push_back(change);
   }

@@ -1,6 +1,7 @@
 #pragma once
 // StagedRows buffers the changes to rows and reminders for a shard's next log record. That record gets only
-// the last change of each row or reminder, and none that an erasure of its entity follows.
+// the last change of each row or reminder, and none that an erasure of its entity follows. The same holds for
+// the items of StoredKeys, except that an erasure leaves the keys.
 //
 // It is a part of NextRecord. Its buffers are reused, so it stops allocating once they have warmed up.
 
@@ -29,7 +30,7 @@ class StagedRows {
   }
 
  private:
-  enum class Kind : std::uint8_t { row, reminder, erasure };
+  enum class Kind : std::uint8_t { row, reminder, request_key, request_reply, erasure };
   // The id, the name and the payload are in `text_`.
   struct Entry {
     std::size_t at;

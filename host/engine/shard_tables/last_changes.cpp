@@ -37,7 +37,9 @@ void LastChanges::apply(const journal::RecordBody& body) {
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&body)) {
     note(snapshot->state.entity, unknown_ms);
   } else if (const auto* part = std::get_if<journal::CheckpointPart>(&body)) {
-    for (const journal::Reminder& reminder : part->reminders) note(reminder.entity, unknown_ms);
+    for (const journal::Reminder& reminder : part->reminders) {
+      if (!reminder.is_of_request()) note(reminder.entity, unknown_ms);
+    }
   } else if (const auto* started = std::get_if<journal::EntitiesStarted>(&body)) {
     for (const std::string_view id : started->entities) note(id, unknown_ms);
   }
@@ -48,7 +50,9 @@ void LastChanges::apply(const journal::Effects& effects) {
   for (const std::string_view id : effects.erased) {
     if (const std::uint32_t position = find(id, hash_of(id)); position != Index::no_value) remove(position);
   }
-  for (const journal::Reminder& reminder : effects.reminders) note(reminder.entity, effects.now_ms);
+  for (const journal::Reminder& reminder : effects.reminders) {
+    if (!reminder.is_of_request()) note(reminder.entity, effects.now_ms);
+  }
 }
 
 std::uint32_t LastChanges::find(std::string_view id, std::uint64_t hash) const {

@@ -1,5 +1,6 @@
 // RequestWindow stores the outcomes of one shard's recent requests, so that a duplicate request gets the
-// original answer instead of a second turn (a second run of the entity's handler).
+// original answer instead of a second turn (a second run of the entity's handler). The outcomes that a
+// durable shard logs for the keys of outside callers are in StoredKeys instead.
 //
 // An instance is owned by the shard and used only on the shard's lane. Times are steady-clock milliseconds.
 // An entry is never evicted before its retention has expired. Instead, all RequestWindows of an entity type
@@ -86,6 +87,8 @@ class RequestWindow {
     // the entity that first received the request may forward it again.
     std::int64_t longest_window_ms = 0;
     std::uint64_t bytes_max = 256 * 1024 * 1024;
+    // Whether a state store takes the shard's StoredKeys. Otherwise they count against `bytes_max` too.
+    bool has_store = false;
     // All copies of these options share this counter. [any-thread]
     std::shared_ptr<std::atomic<std::uint64_t>> bytes_used = std::make_shared<std::atomic<std::uint64_t>>(0);
     // The parts of `bytes_used` that are charged to tokens, by TokenShare. [any-thread]

@@ -12,7 +12,14 @@
 namespace shoal::engine {
 
 // The first byte of a key.
-enum class RowTable : char { alarm_times = 'a', clock_times = 'c', reminders = 'm', rows = 'r' };
+enum class RowTable : char {
+  alarm_times = 'a',
+  clock_times = 'c',
+  key_times = 'e',
+  request_keys = 'k',
+  reminders = 'm',
+  rows = 'r'
+};
 
 template <class Number>
 void append_big_endian(Number number, std::string& to) {

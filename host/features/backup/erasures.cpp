@@ -1,6 +1,7 @@
 #include "host/features/backup/erasures.hpp"
 
 #include <span>
+#include <type_traits>
 #include <variant>
 
 namespace shoal::backup {
@@ -20,7 +21,12 @@ journal::RecordBody Erasures::scrubbed(const journal::Record& record) {
   };
   const auto scrub = [&]<class Item>(std::span<const Item>& items, std::vector<Item>& rest) {
     rest.assign(items.begin(), items.end());
-    std::erase_if(rest, [&](const Item& item) { return is_erased(item.entity); });
+    std::erase_if(rest, [&](const Item& item) {
+      if constexpr (std::is_same_v<Item, journal::Reminder>) {
+        if (item.due_ms == journal::request_key) return false;
+      }
+      return is_erased(item.entity);
+    });
     items = rest;
   };
   journal::RecordBody body = record.body;

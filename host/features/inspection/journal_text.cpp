@@ -157,11 +157,18 @@ Json json_of_row(const journal::Reminder& row) {
   return object;
 }
 
-// With `only`, it adds the changes of that entity, without its id.
+Json json_of_request_item(const journal::Reminder& item) {
+  return {{"entity", management::percent_encode(item.entity)},
+          {"key", json_of_bytes(item.name)},
+          {item.due_ms == journal::request_key ? "outcome" : "reply", json_of_bytes(item.payload)}};
+}
+
+// With `only`, it adds the changes of that entity, without its id and its idempotency keys.
 void add_rows_and_reminders(Json& object, std::span<const journal::Reminder> changes,
                             std::optional<std::string_view> only = std::nullopt) {
   for (const journal::Reminder& change : changes) {
-    if (only && change.entity != *only) continue;
+    if (change.is_of_request() && !only) object["request_keys"].push_back(json_of_request_item(change));
+    if (change.is_of_request() || (only && change.entity != *only)) continue;
     Json each = change.is_row() ? json_of_row(change) : json_of_reminder(change);
     if (only) each.erase("entity");
     object[change.is_row() ? "rows" : "reminders"].push_back(std::move(each));

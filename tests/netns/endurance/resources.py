@@ -14,6 +14,7 @@ GROWTH_MAX = {"heap MiB": 10, "files": 12, "threads": 8, "data MiB": 2, "journal
 # Caches and logs are still filling in the second quarter of a shorter run, so it may grow more.
 SETTLED_MINUTES = 30
 SHORT_RUN_FACTOR = 6
+KEY_BYTES = 400  # an idempotency key with its reply, which is kept for longer than a run lasts
 
 
 def size_mib(files):
@@ -55,11 +56,13 @@ def quarters(samples):
     return [{name: statistics.median(one[name] for one in part) for name in samples[0]} for part in parts]
 
 
-def growing(samples, minutes, state_mib):
+def growing(samples, minutes, state_mib, keys):
     """A log grows by twice its state between checkpoints, and the store as much between compactions."""
     second, last = samples[len(samples) // 4 : len(samples) // 2], quarters(samples)[-1]
     level = {name: statistics.quantiles(one[name] for one in second)[-1] for name in GROWTH_MAX}
     factor = 1 if minutes >= SETTLED_MINUTES else SHORT_RUN_FACTOR
+    keys_mib = keys * KEY_BYTES / MIB
+    level["heap MiB"] += keys_mib
     for name in ("data MiB", "journal MiB"):
-        level[name] += 2 * state_mib
+        level[name] += 2 * (state_mib + keys_mib)
     return [name for name, allowed in GROWTH_MAX.items() if last[name] > level[name] + factor * allowed]

@@ -101,7 +101,8 @@ def main():
             run.perform(run.faults.storm(STORM_SECONDS))
             run.perform(run.heal())
         run.report()
-        growing = resources.growing(run.samples, options.minutes, options.state_mib)
+        keys = run.workload.counts()["calls"] // 3  # a payment makes three calls, and logs one key
+        growing = resources.growing(run.samples, options.minutes, options.state_mib, keys)
         run.perform(run.sweep())
         assert not growing, f"{growing} have not levelled off"
 

@@ -1,5 +1,5 @@
-"""Goal: a request with an idempotency key runs once, and each misuse of a key has its own status. Method:
-HTTP requests and commands against a real host."""
+"""Goal: a tell that has succeeded is committed, a request with an idempotency key runs once, and each misuse
+of a key has its own status. Method: HTTP requests and commands against a real host."""
 
 import json
 import pathlib
@@ -17,6 +17,7 @@ class Requests(unittest.TestCase):
             "modules": [{"path": DURABLE_MODULE}, {"path": SCRIPT_MODULE}],
             "journal": {"lease": "100ms"},
             "types.account": {"durability": "events", "shards": 2},
+            "types.register": {"durability": "state", "shards": 2, "request_window": "200ms"},
         }
         self.host = self.enterContext(Host(tables, lanes=2)).start_ready()
 
@@ -24,6 +25,23 @@ class Requests(unittest.TestCase):
         """(HTTP status, the reply or the problem's code)"""
         code, answer = self.host.ask("script", "s", "do", text, key)
         return code, answer["code"] if code >= 400 else answer
+
+    def test_a_tell_to_a_durable_type_is_answered_after_its_commit(self):
+        def tell(body, **options):
+            request = {"message": "add", "body": body, **options}
+            return self.host.request("POST", "/v1/entities/account/a/tell", request)[0]
+
+        failing = {"by": 7, "then": "fail"}
+        self.assertEqual(500, tell(failing))
+        self.assertEqual(422, tell({"by": 0, "then": "refuse"}, receipt="none"))
+        self.assertEqual(200, tell(failing, receipt="accepted"))
+        code, _, err = self.host.shoal("tell", "account", "b", "add", json.dumps(failing))
+        self.assertNotEqual(0, code)
+        self.assertIn("told to fail", err)
+        self.assertEqual([202] * 20, [tell({"by": 1}) for _ in range(20)])
+        self.host.kill()
+        self.host.start_ready()
+        self.assertEqual(20, self.host.ask("account", "a", "look")[1]["sum"])
 
     def test_a_key_survives_a_crash_and_belongs_to_one_entity(self):
         for _ in range(2):
@@ -36,6 +54,22 @@ class Requests(unittest.TestCase):
             self.host.start_ready()
         for entity in "abc":
             self.assertEqual((200, {"sum": 2, "changes": 1}), self.host.ask("account", entity, "look"))
+
+    def test_a_key_outlasts_the_request_window_and_an_erasure(self):
+        def add(key, **body):
+            code, answer = self.host.ask("register", "a", "add", {"by": 1, **body}, key)
+            return code, answer["code"] if code >= 400 else answer["sum"]
+
+        erased = (410, "reply_not_kept")
+        self.assertEqual((200, 1), add("first"))
+        self.assertEqual((200, 2), add("last", then="erase"))
+        self.assertEqual(erased, add("first"))
+        self.assertEqual((200, 1), add("successor"))
+        self.host.wait_equal(erased, lambda: add("last", then="erase"), "the window has passed")
+        self.host.kill()
+        self.host.start_ready()
+        self.assertEqual([erased, (200, 1)], [add("first"), add("successor")])
+        self.assertEqual(1, self.host.ask("register", "a", "look")[1]["sum"])
 
     def test_an_invalid_or_reused_key_is_refused(self):
         def add(message, body, key):

@@ -80,6 +80,14 @@ std::string text_of(const Record& record) {
   return text;
 }
 
+template <class Lists>
+void forget_outcomes(Lists& lists, std::vector<journal::Reminder>& rest) {
+  lists.answers = {};
+  rest.assign(lists.reminders.begin(), lists.reminders.end());
+  std::erase_if(rest, [](const journal::Reminder& item) { return item.is_of_request(); });
+  lists.reminders = rest;
+}
+
 }  // namespace
 
 void SpoiledLog::trace(const std::string& what) const {
@@ -341,7 +349,7 @@ std::string SpoiledLog::spoiled(std::string_view bytes) {
   if (auto* part = std::get_if<CheckpointPart>(&body)) {
     if (options_.bug == LaneBug::forgets_emits) part->emits = {};
     if (options_.bug == LaneBug::forgets_open_asks) part->asks = {};
-    if (options_.bug == LaneBug::forgets_outcomes) part->answers = {};
+    if (options_.bug == LaneBug::forgets_outcomes) forget_outcomes(*part, reminders_);
     progress_.assign(part->sources.begin(), part->sources.end());
     if (options_.bug == LaneBug::forgets_positions) progress_.clear();
     for (SourceProgress& progress : progress_) spoil(progress.last);
@@ -362,7 +370,7 @@ void SpoiledLog::spoil(Effects& effects) {
     if (options_.bug == LaneBug::changes_request_ids && ask.number == 0) ask.content.remove_suffix(1);
   }
   effects.asks = asks_;
-  if (options_.bug == LaneBug::forgets_outcomes) effects.answers = {};
+  if (options_.bug == LaneBug::forgets_outcomes) forget_outcomes(effects, reminders_);
   if (options_.bug == LaneBug::forgets_letter_bodies) {
     emits_.assign(effects.emits.begin(), effects.emits.end());
     for (Emit& emit : emits_) {

@@ -131,6 +131,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener, 
   std::vector<journal::SourcePosition> positions_;
   std::vector<journal::Emit> emits_;
   std::vector<journal::OpenAsk> asks_;
+  std::vector<journal::Reminder> reminders_;
   std::vector<journal::SourceProgress> progress_;
   std::uint32_t lease_ms_ = 0;  // the host's own
   bool is_dead_ = false;

@@ -29,8 +29,7 @@ bool LightCheckpoint::is_possible() const {
 
 bool LightCheckpoint::is_mostly_stored() const {
   ShardJournal& journal = *needs_.context.journal;
-  return journal.rows().has_holes() || journal.reminders().write_back().has_holes() ||
-         needs_.states.ledger().stored_count() > 2 * needs_.entities.size();
+  return journal.tables().has_holes() || needs_.states.ledger().stored_count() > 2 * needs_.entities.size();
 }
 
 // It costs about as much as the shard has in memory, so it pays only if most of the shard is in the store.
@@ -79,8 +78,7 @@ void LightCheckpoint::replay(const journal::Record& record, const std::string& b
 
 void LightCheckpoint::begin(Pass pass) {
   pass_ = std::move(pass);
-  needs_.context.journal->rows().write_back().begin_flush();
-  needs_.context.journal->reminders().write_back().begin_flush();
+  for (RowWriteBack* table : needs_.context.journal->tables().write_backs()) table->begin_flush();
 }
 
 bool LightCheckpoint::step() {
@@ -100,8 +98,8 @@ bool LightCheckpoint::step() {
     last_bytes_ = journal.log().total_bytes() - pass_->log_bytes;
   }
   if (!pass_->reloads) return write_entities();
-  if (needs_.reloads.finished() < *pass_->reloads || journal.rows().write_back().is_flushing() ||
-      journal.reminders().write_back().is_flushing())
+  if (needs_.reloads.finished() < *pass_->reloads ||
+      std::ranges::any_of(journal.tables().write_backs(), &RowWriteBack::is_flushing))
     return false;
   needs_.states.light_checkpoint_ended(std::move(pass_->point), pass_->end);
   pass_.reset();

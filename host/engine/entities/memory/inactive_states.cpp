@@ -98,8 +98,7 @@ void InactiveStates::check_start(const journal::RecordHeader& first) {
     mark_.resume = start_;
     mark_.row_counts = found_mark_.row_counts;
     journal.checkpoint().resume(mark_.resume.log);
-    journal.rows().write_back().resume(mark_.row_counts);
-    journal.reminders().resume_stored(mark_.row_counts);
+    journal.tables().resume_stored(mark_.row_counts);
     return stored_.forget_ids(journal.store(), found_mark_.state_count);
   }
   // A store that is older than the log's first record may hold entities whose erasures the log no longer has.
@@ -172,23 +171,23 @@ void InactiveStates::light_checkpoint_ended(journal::ResumePoint point, journal:
 }
 
 bool InactiveStates::has_rows_to_write() const {
-  return rows_write_ || context_.journal->rows().write_back().has_work() ||
-         context_.journal->reminders().write_back().has_work();
+  return rows_write_ ||
+         std::ranges::any_of(context_.journal->tables().write_backs(), &RowWriteBack::has_work);
 }
 
 bool InactiveStates::write_back_rows(double share) {
   ShardJournal& journal = *context_.journal;
-  if (journal.rows().bytes() + journal.reminders().bytes() == 0) share = 0;
+  if (journal.tables().row_bytes() == 0) share = 0;
   if (!rows_write_ && (share > 0 || has_rows_to_write())) {
     RowsWrite& next = rows_write_.emplace(RowsWrite{.needs = journal.needed()});
-    journal.rows().write_back().collect(share, next.rows);
-    journal.reminders().write_back().collect(share, next.rows);
+    for (RowWriteBack* table : journal.tables().write_backs()) table->collect(share, next.rows);
     if (next.rows.empty()) {
       rows_written();
       return true;
     }
     journal.rows().write_back().stored().save(RowTable::rows, next.counts);
     journal.reminders().write_back().stored().save(RowTable::reminders, next.counts);
+    journal.tables().keys.write_back().stored().save(RowTable::request_keys, next.counts);
   }
   if (rows_write_ && rows_write_->number == 0 && rows_write_->needs <= journal.committed()) write();
   return false;
@@ -196,8 +195,7 @@ bool InactiveStates::write_back_rows(double share) {
 
 void InactiveStates::rows_written() {
   rows_write_.reset();
-  context_.journal->rows().write_back().written();
-  context_.journal->reminders().write_back().written();
+  for (RowWriteBack* table : context_.journal->tables().write_backs()) table->written();
 }
 
 void InactiveStates::written(std::uint64_t number) {

@@ -176,7 +176,7 @@ shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
            THREADED group/reopen_test.cpp replacement_test.cpp rerun_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 shoal_test(unit_host_lanes_read_ahead LABEL unit PRECOMPILED lane_tests
-           SOURCES expiry_test.cpp large_shard_test.cpp read_ahead_test.cpp
+           SOURCES expiry_test.cpp large_shard_test.cpp read_ahead_test.cpp stored_keys_test.cpp
            LINKS shoal_lanes shoal_journal_sim)
 shoal_test(unit_host_lanes_watermarks LABEL unit PRECOMPILED lane_tests
            SOURCES ../features/event_time/lane/watermark_run_test.cpp

@@ -97,21 +97,26 @@ TEST_P(ReadAheadTest, StartsOverWhereTheOwnerHasDeleted) {
 }
 
 TEST_P(ReadAheadTest, ForgetsTheAnswersThatACheckpointHasDropped) {
-  policy_.requests.window_ms = 500;
   Host& owner = start_owner(one_);
   Host& reader = start_reader(one_);
   fill(owner);
-  ask(owner, "a", "+1", "old");
-  pass(1'000);
+  const RequestKey old_key{1, 2};
+  const RequestKey new_key{3, 4};
+  const RequestEntry answer{.retention_ms = 3'000, .outcome = {RequestState::done}, .is_logged = true};
+  journal_of(owner).requests().window().put(old_key, answer);
+  checkpoint(owner);
+  pass(3'500);
   const std::uint64_t own_bytes = *policy_.requests.bytes_used;
   EXPECT_EQ(own_bytes, 0U);
+  journal_of(owner).requests().window().put(new_key, answer);
   checkpoint(owner);
-  ask(owner, "a", "+2", "new");
+  ask(owner, "a", "+1");
   close(owner);
   pass(5'000);
   open(reader);
-  EXPECT_EQ(ask(reader, "a", "+2", "new"), "12");
-  EXPECT_EQ(ask(reader, "a", "+1", "old"), "121");
+  EXPECT_EQ(ask(reader, "a"), "1");
+  EXPECT_NE(journal_of(reader).requests().window().find(new_key), nullptr);
+  EXPECT_EQ(journal_of(reader).requests().window().find(old_key), nullptr);
 }
 
 TEST_P(ReadAheadTest, IsBlockedByADamagedLog) {

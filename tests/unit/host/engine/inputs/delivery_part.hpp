@@ -23,6 +23,7 @@ class DeliveryPart : public LanePartTest {
       tells_.send_again();
       messages_.replies().tick();
       ctx_.shards.expire_requests(now_ns_);
+      ctx_.shards.expire_keys(now_ns_ / ns_per_ms);
       write_checkpoints(ctx_, outflow_.backlog());
       messages_.tick();
     }

@@ -131,21 +131,50 @@ TEST_F(DeliveryPart, AReceiverKeepsOneOutcomeForEachSlot) {
   EXPECT_EQ(shard(1).requests().window().size(), 1U);
 }
 
-TEST_F(DeliveryPart, AKeyOutlivesItsShardAndThenItsWindow) {
+TEST_F(DeliveryPart, AKeyOutlivesItsShardAndExpiresAfterADay) {
   open_durable();
   ask("a0", "reply", "key");
   ask("a0", "forward reply", "forwarded");
   run_for_ms(0);
   reopen_from_checkpoint(0);
+  pass_ms(stored_key_retention_ms - 10'000);
+  run_for_ms(0);
   ask("a0", "reply", "key");
   ask("a0", "forward reply", "forwarded");
   run_for_ms(0);
   EXPECT_EQ(answers_, (Lines{"a0", "b1", "a0", "b1"}));
   EXPECT_EQ(turns_of("a0 reply") + turns_of("a0 forward reply") + turns_of("b1 reply"), 3);
   ask("a0", "emit", "key");
-  run_for_ms(60'000);
+  run_for_ms(10'000);
   EXPECT_THAT(answers_.at(4), testing::HasSubstr("key_reused"));
-  EXPECT_EQ(shard().requests().window().size(), 0U);
+  EXPECT_EQ(shard().requests().window().size() + shard().journal()->tables().keys.size(), 0U);
+}
+
+TEST_F(DeliveryPart, AnEntitysRequestIdLastsOnlyForTheWindow) {
+  open_durable();
+  for (const std::int64_t ms : {50'000, 20'000, 0}) {
+    tell("a0", "request 17");
+    run_for_ms(ms);
+  }
+  EXPECT_EQ(turns_of("b1 17"), 2);
+}
+
+TEST_F(DeliveryPart, ALateReplyByTokenIsStoredUnderItsKey) {
+  open_durable();
+  ask("a0", "token", "key");
+  run_for_ms(2'000);
+  reopen_from_checkpoint(0);
+  pass_ms(3'600'000);
+  for (int repeat = 0; repeat < 2; ++repeat) {
+    ask("a0", "token", "key");
+    tell("c0", "answer");
+    run_for_ms(0);
+    reopen_from_checkpoint(0);
+  }
+  ASSERT_EQ(answers_.size(), 3U);
+  EXPECT_THAT(answers_[1], testing::HasSubstr("in progress"));
+  EXPECT_EQ(answers_[2], "c0");
+  EXPECT_EQ(turns_of("a0 token"), 1);
 }
 
 TEST_F(DeliveryPart, ARequestThatIsForwardedBackIsNoRepeat) {
@@ -159,7 +188,7 @@ TEST_F(DeliveryPart, AForwardedKeyIsRetainedForTheLongestWindow) {
   TypePolicy policy;
   policy.requests.window_ms = 1'000;
   policy.requests.longest_window_ms = 10'000;
-  open_durable(policy);
+  add_shards(policy);
   for (int i = 0; i < 2; ++i) {
     ask("a0", "forward reply", "key");
     run_for_ms(4'000);

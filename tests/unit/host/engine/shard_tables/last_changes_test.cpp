@@ -86,6 +86,10 @@ TEST(LastChangesLedger, RemindersAreChangesButOutputsAndSnapshotsAreNot) {
   turn.entity = reminder.entity;
   turn.effects.reminders = {&reminder, 1};
   changes.apply(turn);
+  const journal::Reminder key{"erased", "key", journal::request_key, {}};
+  turn.effects.reminders = {&key, 1};
+  changes.apply(turn);
+  changes.apply(journal::CheckpointPart{{}, {}, {&key, 1}});
   for (const char* id : {"stored", "undated"}) changes.apply(journal::Snapshot{{id, 1, 1, {}}, {}});
   EXPECT_EQ(walked_times(changes), (TimesById{{"reminded", 2}, {"stored", 1}, {"undated", 9}}));
 }

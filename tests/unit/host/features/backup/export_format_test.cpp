@@ -109,7 +109,9 @@ TEST(ExportFormat, ScrubbingKeepsOnlyTheChangeTimesOfEntitiesThatRemain) {
 TEST(ExportFormat, ScrubbingRemovesAnErasedEntityButNotItsSuccessor) {
   const std::array<journal::StoredState, 2> states{{{"gone", 2, 1, "secret"}, {"kept", 1, 1, "neighbour"}}};
   const std::array<journal::Event, 1> events{{{1, 1, "secret"}}};
-  const std::array<journal::Reminder, 1> reminders{{{"gone", "name", 5, "secret"}}};
+  const std::array<journal::Reminder, 3> reminders{{{"gone", "name", 5, "secret"},
+                                                    {"gone", "key", journal::request_key, "outcome"},
+                                                    {"gone", "key", journal::request_reply, "secret"}}};
   const std::array<journal::StoredState, 1> successor{{{"gone", 1, 1, "successor"}}};
   const std::array<std::string_view, 1> erased{"gone"};
   journal::Effects reminding;
@@ -131,6 +133,7 @@ TEST(ExportFormat, ScrubbingRemovesAnErasedEntityButNotItsSuccessor) {
   EXPECT_THAT(bytes, Not(HasSubstr("secret")));
   EXPECT_THAT(bytes, HasSubstr("neighbour"));
   EXPECT_THAT(bytes, HasSubstr("successor"));
+  EXPECT_THAT(bytes, HasSubstr("outcome"));
 }
 
 }  // namespace
