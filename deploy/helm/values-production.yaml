@@ -16,6 +16,7 @@ zones:
 networkPolicy:
   enabled: true
 
+# The hosts wait for three brokers, instead of creating topics with fewer replicas.
 config:
   journal:
     kafka_replication_factor: 3
