@@ -73,7 +73,8 @@ class Applies(sharding_rows.Sharding):
             settings = {**self.hosts.DEFAULTS, "members_min": 3}
             cluster = self.hosts.Cluster("abc", cluster=settings, tables=own, lanes=2, accept_modules=True)
             with contextlib.closing(cluster):
-                host, text = cluster.start().wait_up().hosts[0], runs.shoal_host.toml(application)
+                host = cluster.start().wait_up().hosts[0]
+                text = runs.shoal_host.toml(host.completed(application))
                 applied_ms = first_output_ms(runs, out, lambda: apply(host, text))
         with runs.new_topic() as out, tempfile.TemporaryDirectory(dir=self.build) as journal:
             tables = runs.tables("relayed", "input", {"copies": out}, durability="state")

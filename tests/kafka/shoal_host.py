@@ -20,6 +20,7 @@ import urllib.parse
 
 import child
 from broker import free_ports
+from volatile_types import with_volatile_types
 from waiting import wait_until
 
 SHOAL = os.environ.get("SHOAL_BINARY", "")
@@ -116,7 +117,9 @@ class Host:
     partitioners = {}  # those that its file has got from `partitioners_for`; its applies keep them
     enter = None  # called in the child before it runs the host
 
-    def __init__(self, tables, lanes=1, **node):
+    def __init__(self, tables, lanes=1, *, takes_defaults=False, **node):
+        """Without `takes_defaults`, a type that has no durability gets "none", also in each apply."""
+        self.takes_defaults = takes_defaults
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-host-"))
         self.log_path = self.folder / "host.log"
         self.port = free_ports(1)[0]
@@ -126,9 +129,14 @@ class Host:
         own = {"name": "test", "data_dir": str(self.folder / "data"), "lanes": lanes}
         own["turn_timeout"] = "10m"  # many tests block a lane on purpose
         self.partitioners = partitioners_for(tables)
-        tables = with_partitioners(tables, self.partitioners)
+        tables = self.completed(tables)
         whole = {"node": {**own, "management_port": self.port, **node}, **tables}
         (self.folder / "shoal.toml").write_text(toml(whole), encoding="utf-8")
+
+    def completed(self, tables):
+        """The tables with the keys that this class adds to each file."""
+        tables = with_partitioners(tables, self.partitioners)
+        return tables if self.takes_defaults else with_volatile_types(tables)
 
     # Life
 
@@ -244,7 +252,7 @@ class Host:
     def write_application(self, tables):
         """Writes an application's file from nested tables, and returns its path."""
         file = self.folder / "application.toml"
-        file.write_text(toml(with_partitioners(tables, self.partitioners)), encoding="utf-8")
+        file.write_text(toml(self.completed(tables)), encoding="utf-8")
         return str(file)
 
     def apply(self, tables, *options, code=0):

@@ -195,7 +195,7 @@ class WithoutJournal(KubernetesCase):
     def test_dns_alone_keeps_one_cluster(self):
         """The service account also lacks the Role, so the hosts must start without a zone."""
         self.values["config"] = {"journal": {"mode": "off"}}
-        self.deploy(type_keys="")
+        self.deploy(type_keys='durability = "none"')
         self.orders.upgrade(replicas=4, podAnnotations={"revision": "2"})
         self.orders.settle(4)
         self.orders.kubectl("delete", "rolebinding", self.orders.name)

@@ -111,7 +111,7 @@ class Defaults(unittest.TestCase):
         topics.create(self.bootstrap, names, {"retention.ms": str(7 * 1440 * MINUTE_MS)})
         tables = {"kafka": {"bootstrap_servers": self.bootstrap}}
         tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{prefix}-log-"}
-        cluster = Cluster("abc", seeds=3, tables=tables, accept_modules=True)
+        cluster = Cluster("abc", seeds=3, tables=tables, takes_defaults=True, accept_modules=True)
         self.addCleanup(cluster.close)
         first = cluster.start().hosts[0]
         first.wait_members(dict.fromkeys("abc", "Up"))

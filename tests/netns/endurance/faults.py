@@ -205,7 +205,9 @@ class Faults:
 
     def apply(self, *options):
         file = self.deployment.folder / "application.toml"
-        file.write_text(toml(self.deployment.application), encoding="utf-8")
+        file.write_text(
+            toml(self.deployment.survivor.completed(self.deployment.application)), encoding="utf-8"
+        )
         return self.command("apply", file, "--yes", "--allow", "pause", *options)
 
     def release(self):

@@ -73,6 +73,8 @@ class Metrics(unittest.TestCase):
             "node.lanes": 2,
             "kafka.bootstrap_servers": bootstrap,
             "types.aircraft.durability": "none",  # members of a cluster have no other
+            "types.script.durability": "none",
+            "types.blocking.durability": "none",
             "types.aircraft.reads": json.dumps(["shoal-member"]),
             "modules.0.path": MODULE,
             "modules.1.path": BLOCKING_MODULE,

@@ -44,7 +44,7 @@ class Reload(unittest.TestCase):
         return self.host.wait(came, "reloaded the configuration")
 
     def write(self, node=None, **tables):
-        return self.hang_up(toml({"node": {**self.node, **(node or {})}, **tables}))
+        return self.hang_up(toml({"node": {**self.node, **(node or {})}, **self.host.completed(tables)}))
 
     def log(self):
         return self.host.log(1000)
@@ -101,9 +101,7 @@ class Reload(unittest.TestCase):
         before = self.host.status()["config"]["last_reload"]
         self.file.unlink()
         self.host.process.send_signal(signal.SIGHUP)
-        self.host.wait(
-            lambda: self.host.status()["config"]["last_reload"] != before, "the reload is refused"
-        )
+        self.host.wait(lambda: self.host.status()["config"]["last_reload"] != before, "the reload is refused")
         self.assertIn("cannot be read", self.host.status()["config"]["last_reload"]["reason"])
         self.assertTrue(self.host.status()["ready"])
 
@@ -136,6 +134,7 @@ class Reload(unittest.TestCase):
     def test_of_a_module_that_is_refused_nothing_stays(self):
         self.host.kill()
         policy = {"types.aircraft": {"stop_message": "no_such_message"}}
+        policy |= {f"types.{name}": {"durability": "none"} for name in ("script", "blocking")}
         node = {**self.node, "accept_modules": True}
         self.file.write_text(toml({"node": node, **policy}), encoding="utf-8")
         self.host.start_ready()
@@ -155,9 +154,8 @@ class Reload(unittest.TestCase):
     def test_the_limit_of_a_type_counts_for_the_entities_that_are_active(self):
         module = [{"path": AIRCRAFT_MODULE}]
         self.host.kill()
-        self.file.write_text(
-            toml({"node": self.node, "modules": module, "types.aircraft": {"shards": 4}}), encoding="utf-8"
-        )
+        tables = self.host.completed({"modules": module, "types.aircraft": {"shards": 4}})
+        self.file.write_text(toml({"node": self.node, **tables}), encoding="utf-8")
         self.host.start_ready()
         self.assertIsNone(self.host.status()["types"][0]["active_entities_max"])
 

@@ -138,7 +138,7 @@ class Reopen(unittest.TestCase):
             asks += [self.host.begin_ask("blocking", one, "do", "reply 1") for one in ("a", "b")]
             for shards in (2, 3):
                 self.types["blocking"]["shards"] = shards
-                body = {"document": toml(self.tables()), "allow": ["reset"]}
+                body = {"document": toml(self.host.completed(self.tables())), "allow": ["reset"]}
                 self.assertEqual(200, self.host.request("POST", "/v1/application", body)[0])
                 self.host.says("type blocking: reopening")
             self.host.process.send_signal(signal.SIGTERM)

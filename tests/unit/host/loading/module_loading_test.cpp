@@ -27,6 +27,8 @@ class ModuleLoadingTest : public testing::Test {
   void start(const std::vector<std::filesystem::path>& files) {
     std::string text = fmt::format("node.data_dir = '{}'\n", config_.node.data_dir.string());
     text += fmt::format("node.module_load_timeout = \"{}ms\"\n", load_timeout_ms_);
+    for (const char* type : {"good", "configured", "configured-second"})
+      text += fmt::format("types.{}.durability = 'none'\n", type);
     for (const std::filesystem::path& file : files)
       text += fmt::format("[[modules]]\npath = '{}'\n", file.string());
     config::LoadOptions load_options;
