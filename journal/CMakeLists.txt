@@ -9,7 +9,7 @@ shoal_library(shoal_journal
           file/posix_storage.cpp file/read_plan.cpp record_codec.cpp record_sums.cpp file/sector.cpp
           store/store_codec.cpp store_mark.cpp store/store_queue.cpp store/store_sweeper.cpp
           store/store_thread.cpp writer.cpp file/writer_file.cpp file/file_observer.cpp
-          kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
+          kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp kafka/topic_replicas.cpp
           file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp state_store.cpp
           bookmark.cpp file/read_cursor.cpp file/volume_indexes.cpp
   LINKS Threads::Threads)

@@ -88,8 +88,9 @@ std::string requirements_text(const control::KafkaRequirements& required) {
                     cell(fmt::to_string(fmt::join(acl.optional_operations, ",")))});
   }
   return to_table(topics) + table_below(acls) +
-         "\nThe optional operations let the host create a missing topic and restore changed settings.\n"
-         "Journal topics should have 3 replicas and min.insync.replicas=2.\n"
+         "\nThe optional operations let the host create a missing topic, maintain its settings, and delete\n"
+         "settled dead letters.\n"
+         "Journal and dead-letter topics should have 3 replicas and min.insync.replicas=2.\n"
          "Brokers before Kafka 2.8 also require IdempotentWrite on the cluster.\n";
 }
 

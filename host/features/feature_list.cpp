@@ -11,6 +11,7 @@
 #include "host/features/inspection/entity_queries.hpp"
 #include "host/features/memory/memory_health.hpp"
 #include "host/features/repair/repair.hpp"
+#include "host/features/topic_replicas/replica_check.hpp"
 
 namespace shoal::host {
 
@@ -50,6 +51,7 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_resume(host, early.crashes.board());
   add_orphaned_rows(host);
   add_blockages(host, letters);
+  add_replica_check(host);
 }
 
 }  // namespace shoal::host

@@ -28,6 +28,7 @@ shoal_library(shoal_kafka
     record_cursor.cpp
     record_scan.cpp
     token_source.cpp
+    topic_admin.cpp
     topic_name.cpp
     topic_sample.cpp
     topics.cpp

@@ -102,10 +102,9 @@ std::vector<Setting> producer_defaults(const config::Kafka& kafka, const Produce
 
 std::vector<Setting> producer_fixed() {
   return {
-      {"enable.idempotence", "true"},
-      {"acks", "all"},
-      {"partitioner", "murmur2_random"},
-      {"message.timeout.ms", "0"},
+      {"enable.idempotence", "true"},        {"acks", "all"},
+      {"partitioner", "murmur2_random"},     {"message.timeout.ms", "0"},
+      {"allow.auto.create.topics", "false"},  // a dead-letter topic must not get the brokers' defaults
   };
 }
 

@@ -85,8 +85,6 @@ struct TopicClient::State {
   void answered(std::string_view broker) const;
   Result<std::uint32_t> count(const std::string& topic, const Deadline& deadline);
   Result<void> wait_until_seen(const std::string& topic, const Deadline& deadline);
-  bool has_controller(const Deadline& deadline) const;
-  Result<void> create_on_first_use(const std::string& topic, const Deadline& deadline);
   Result<std::vector<GroupOffset>> committed(const std::string& group,
                                              std::span<const TopicPartition> partitions,
                                              const Deadline& deadline) const;
@@ -159,26 +157,14 @@ Result<std::uint32_t> TopicClient::partition_count(const std::string& topic, mil
   return state_->count(topic, Deadline(timeout));
 }
 
-// The controller creates topics. The mock cluster reports a controller that is not one of its brokers, and
-// librdkafka would wait for it until the deadline.
-bool TopicClient::State::has_controller(const Deadline& deadline) const {
-  const auto found = journal::fetch_metadata(client.get(), MetadataScope::brokers, {}, deadline);
-  if (!found) return false;
-  const MetadataHandle& metadata = found.value();
-  const std::int32_t controller = rd_kafka_controllerid(client.get(), deadline.left_ms());
-  const std::span brokers(metadata->brokers, static_cast<std::size_t>(metadata->broker_cnt));
-  return std::any_of(brokers.begin(), brokers.end(), [controller](const rd_kafka_metadata_broker_t& broker) {
-    return broker.id == controller;
-  });
-}
-
-// Requests the topic's metadata as a producer, which creates the topic if the cluster allows auto-creation.
-Result<void> TopicClient::State::create_on_first_use(const std::string& topic, const Deadline& deadline) {
-  SHOAL_TRY(conf, make_conf(ClientKind::producer, kafka, topic_defaults(client_id), {}));
-  SHOAL_TRY(producer, make_client(ClientKind::producer, kafka, std::move(conf)));
-  const auto metadata = journal::fetch_metadata(producer.get(), MetadataScope::one_topic, topic, deadline);
+// Requests the topic's metadata as a producer.
+Result<void> TopicClient::request_auto_creation(const std::string& topic, milliseconds timeout) {
+  SHOAL_TRY(conf, make_conf(ClientKind::producer, state_->kafka, topic_defaults(state_->client_id), {}));
+  SHOAL_TRY(producer, make_client(ClientKind::producer, state_->kafka, std::move(conf)));
+  const auto metadata =
+      journal::fetch_metadata(producer.get(), MetadataScope::one_topic, topic, Deadline(timeout));
   if (!metadata) return topic_error(metadata.error().code, topic);
-  return wait_until_seen(topic, deadline);
+  return success();
 }
 
 Result<void> TopicClient::State::wait_until_seen(const std::string& topic, const Deadline& deadline) {
@@ -190,18 +176,18 @@ Result<void> TopicClient::State::wait_until_seen(const std::string& topic, const
   }
 }
 
-Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t partition_count,
-                                       milliseconds timeout,
-                                       const std::map<std::string, std::string>& settings) {
+Result<void> TopicClient::create_topic(const journal::NewKafkaTopic& wanted, milliseconds timeout) {
+  const std::string& topic = wanted.name;
   const Deadline deadline(timeout);
   SHOAL_TRYV(check_topic_name(topic));
   const auto existing = state_->count(topic, deadline);
   if (existing) return success();
   if (existing.error().code != ErrorCode::not_found) return existing.error();
-  if (!state_->has_controller(deadline)) return state_->create_on_first_use(topic, deadline);
-  const journal::NewKafkaTopic wanted{.name = topic,
-                                      .partitions = partition_count,
-                                      .settings = journal::KafkaKeys(settings.begin(), settings.end())};
+  if (!journal::find_controller(state_->client.get(), deadline)) {
+    if (deadline.passed()) return state_->failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
+    SHOAL_TRYV(request_auto_creation(topic, milliseconds(deadline.left_ms())));
+    return state_->wait_until_seen(topic, deadline);
+  }
   const auto created = journal::create_topic(state_->client.get(), wanted, deadline);
   if (created) return state_->wait_until_seen(topic, deadline);
   const auto& [code, detail] = created.error();
@@ -222,7 +208,8 @@ Result<std::optional<milliseconds>> TopicClient::retention(const std::string& to
 Result<std::optional<milliseconds>> TopicClient::timestamp_age_max(const std::string& topic,
                                                                    milliseconds timeout) {
   const Deadline deadline(timeout);
-  if (!state_->has_controller(deadline) && !deadline.passed()) return std::optional<milliseconds>();
+  if (!journal::find_controller(state_->client.get(), deadline) && !deadline.passed())
+    return std::optional<milliseconds>();
   auto described = journal::describe_topic(state_->client.get(), topic, deadline);
   if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
   auto& settings = described.value().all;

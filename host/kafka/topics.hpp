@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "journal/kafka/topic_replicas.hpp"
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
@@ -68,12 +69,11 @@ class TopicClient {
 
   Result<std::uint32_t> partition_count(const std::string& topic, std::chrono::milliseconds timeout);
 
-  // Creates the topic with the broker's default replication factor. Also succeeds if the topic already
-  // exists, regardless of its partition count. A cluster without the admin API (the mock cluster)
-  // auto-creates the topic with its own default partition count.
-  Result<void> create_topic(const std::string& topic, std::uint32_t partition_count,
-                            std::chrono::milliseconds timeout,
-                            const std::map<std::string, std::string>& settings = {});
+  // Also succeeds if the topic already exists, regardless of its partition count. A cluster without the admin
+  // API (the mock cluster) auto-creates the topic with its own default partition count.
+  Result<void> create_topic(const journal::NewKafkaTopic& wanted, std::chrono::milliseconds timeout);
+  // Lets brokers with auto.create.topics.enable create the topic with their defaults, and does not wait.
+  Result<void> request_auto_creation(const std::string& topic, std::chrono::milliseconds timeout);
 
   // Returns the topic's retention.ms, or nullopt if it deletes no records by age.
   Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic,

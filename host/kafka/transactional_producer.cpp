@@ -193,6 +193,7 @@ Result<std::unique_ptr<TransactionalProducer>> TransactionalProducer::create(con
   auto state = std::make_unique<State>(std::move(options), kafka);
   const std::vector<Setting> fixed{{"transactional.id", state->options.transactional_id},
                                    {"partitioner", "murmur2_random"},
+                                   {"allow.auto.create.topics", "false"},
                                    {"log.connection.close", "true"},
                                    {"log_level", kafka.client.contains("debug") ? "7" : "6"}};
   SHOAL_TRY(conf,

@@ -42,7 +42,8 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
     return TransactionClient::Outputs{now->names, now->topics};
   };
   const TransactionClient::Options client{config.kafka, "shoal-" + config.node.name + "-transactions",
-                                          outputs, config.journal.log == "file", audit_};
+                                          outputs,      config.journal.log == "file",
+                                          audit_,       config.journal.kafka_replication_factor};
   audit_broker_ = transactions::make_audit_broker(config.kafka, client.client_id);
   audit_timeout_ = std::chrono::milliseconds(config.node.progress_warning_ms);
   transactions::TransactionThread::Options options;

@@ -15,6 +15,8 @@ namespace shoal::sources {
 
 namespace {
 
+constexpr const char* default_suffix = ".dead-letters";
+
 struct WantedOutputs : OutputTopics {
   std::set<std::string> letters{};  // the configuration's dead-letter topics
 };
@@ -91,7 +93,7 @@ void add_routes(const config::Config& config, WantedOutputs& wanted, process::Pr
         route = add_type_topic(config, type.name, *type.dead_letter_topic, wanted, problems);
     } else if (type.durability != config::Durability::none && !config.kafka.bootstrap_servers.empty()) {
       wanted.routes.defaults[number] =
-          add_type_topic(config, type.name, type.name + ".dead-letters", wanted, problems);
+          add_type_topic(config, type.name, type.name + default_suffix, wanted, problems);
     }
   }
 }
@@ -99,9 +101,33 @@ void add_routes(const config::Config& config, WantedOutputs& wanted, process::Pr
 }  // namespace
 
 std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic) {
-  if (!source.dead_letter_topic) return topic + ".dead-letters";
+  if (!source.dead_letter_topic) return topic + default_suffix;
   if (source.dead_letter_topic->empty()) return std::nullopt;
   return source.dead_letter_topic;
+}
+
+bool is_default_letter_topic(const config::Config& config, const std::string& topic) {
+  const auto is_of_source = [&topic](const config::Source& source) {
+    return std::ranges::any_of(source.topics, [&](const auto& one) { return topic == one + default_suffix; });
+  };
+  const auto is_of_type = [&topic](const auto& type) { return topic == type.name + default_suffix; };
+  return std::ranges::any_of(config.sources, is_of_source) || std::ranges::any_of(config.types, is_of_type);
+}
+
+// A broker frees only closed segments, so `segment.ms` bounds how long deleted records stay on its disk.
+std::map<std::string, std::string> letter_topic_settings() {
+  std::map<std::string, std::string> settings = settled_topic_settings();
+  settings.emplace("segment.ms", "14400000");
+  return settings;
+}
+
+// A service may report only the overrides that differ from its defaults.
+bool is_own_letter_topic(const std::map<std::string, std::string>& overrides) {
+  return std::ranges::all_of(letter_topic_settings(), [&overrides](const auto& setting) {
+    const auto found = overrides.find(setting.first);
+    if (found != overrides.end()) return found->second == setting.second;
+    return setting.first != "retention.ms" && setting.first != "segment.ms";
+  });
 }
 
 std::string settled_topic(const config::Config& config) {
@@ -134,14 +160,15 @@ Result<OutputTopics> output_topics(const config::Config& config, OutputTopics ea
   for (const config::Source& source : config.sources) {
     for (const std::string& topic : source.topics) {
       const auto letters = dead_letter_topic(source, topic);
-      if (!letters || !wanted.letters.insert(*letters).second) continue;
-      if (!config::topic_problem(*letters).empty()) {
+      if (!letters) continue;
+      if (wanted.letters.insert(*letters).second && !config::topic_problem(*letters).empty()) {
         problems.add(
             fmt::format("source '{}' would send the dead letters of topic {} to {}, but that name has {} "
                         "characters and Kafka allows 249: set the source's dead_letter_topic",
                         source.name, topic, *letters, letters->size()));
       }
-      wanted.lazy.erase(add_dead_letter_topic(wanted, *letters));
+      const engine::OutputIndex output = add_dead_letter_topic(wanted, *letters);
+      if (source.offsets != config::OffsetStorage::none) wanted.lazy.erase(output);
     }
   }
   wanted.routes = {};

@@ -24,8 +24,8 @@ struct OutputTopics {
   std::vector<std::string> topics;                          // by OutputIndex
   engine::SinkNames names;                                  // likewise
   std::map<std::string, engine::OutputIndex> dead_letters;  // the output of each dead-letter topic
-  // The dead-letter topics that no source has used. They receive only the dead letters of entity types
-  // (failed tells and replies). Most of them never receive a record, so they are created on first use.
+  // The dead-letter topics that are created on first use. Those of entity types (for failed tells and
+  // replies) rarely receive a record, and a source with `offsets = "none"` may only have the right to read.
   std::set<engine::OutputIndex> lazy;
 
   // The remaining members describe only the current application.
@@ -57,6 +57,14 @@ class CurrentOutputs {
 // Returns the source's dead-letter topic for Kafka records from `topic`, or nullopt if such dead letters are
 // only counted and logged.
 std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic);
+
+// Whether `topic` is the default dead-letter topic of a source or a type.
+bool is_default_letter_topic(const config::Config& config, const std::string& topic);
+
+// The settings of a dead-letter topic that Shoal creates. They keep a dead letter until a host deletes it.
+std::map<std::string, std::string> letter_topic_settings();
+// Whether a topic has these overrides, which mark it as Shoal's to maintain.
+bool is_own_letter_topic(const std::map<std::string, std::string>& overrides);
 
 // The topic that lists replayed and discarded dead letters without a durable receiver, and its settings.
 std::string settled_topic(const config::Config& config);

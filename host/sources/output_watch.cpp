@@ -36,12 +36,11 @@ OutputWatch::OutputWatch(const SourceContext& ctx, const base::Alarm& alarm)
 Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t partition_count) {
   for (const std::string& topic : source.topics) {
     const auto letters = dead_letter_topic(*source.config, topic);
-    if (!letters) continue;
+    if (!letters || source.config->offsets == config::OffsetStorage::none) continue;
     const auto found_count = ctx_.topics->partition_count(*letters, request_timeout);
     if (found_count) continue;
     if (found_count.error().code != ErrorCode::not_found) return found_count.error();
-    if (const auto created = ctx_.topics->create_topic(*letters, partition_count, request_timeout);
-        !created) {
+    if (const auto created = create_letter_topic(*letters, partition_count); !created) {
       return error(ErrorCode::refused,
                    "dead-letter topic {} does not exist and could not be created ({}): create it, or set "
                    "dead_letter_topic = \"\" to only count and log dead letters",
@@ -54,14 +53,34 @@ Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t pa
   return retentions_.poll(std::chrono::steady_clock::now());
 }
 
-Result<void> OutputWatch::require_sinks() const {
+Result<void> OutputWatch::create_letter_topic(const std::string& topic, std::uint32_t partition_count) const {
+  return ctx_.topics->create_topic({.name = topic,
+                                    .partitions = partition_count,
+                                    .replicas = ctx_.config->journal.kafka_replication_factor,
+                                    .optional_settings = letter_topic_settings()},
+                                   request_timeout);
+}
+
+// The host's producers create no topics, but the brokers may be configured to create a missing sink's.
+Result<void> OutputWatch::require_sink(const std::string& topic) {
+  const auto found_count = ctx_.topics->partition_count(topic, request_timeout);
+  if (found_count) return success();
+  if (found_count.error().code == ErrorCode::not_found && !requested_sinks_.contains(topic) &&
+      ctx_.topics->request_auto_creation(topic, request_timeout))
+    requested_sinks_.insert(topic);
+  return found_count.error();
+}
+
+Result<void> OutputWatch::require_sinks() {
   const auto outputs = ctx_.outputs->get();
+  Result<void> first = success();
   for (const engine::OutputIndex sink : outputs->names.sinks()) {
-    const auto found_count = ctx_.topics->partition_count(outputs->topics[sink], request_timeout);
-    if (found_count) continue;
-    return error(found_count.error().code, "sink {}: {}", outputs->names[sink], found_count.error().message);
+    const Result<void> found = require_sink(outputs->topics[sink]);
+    if (found) continue;
+    if (first) first = error(found.error().code, "sink {}: {}", outputs->names[sink], found.error().message);
+    if (found.error().code != ErrorCode::not_found) break;
   }
-  return success();
+  return first;
 }
 
 OutputTotals OutputWatch::totals_of(std::size_t output) const {
@@ -81,7 +100,7 @@ void OutputWatch::poll() {
   static_cast<void>(retentions_.poll(now));  // the sources and the watches report the same causes
   const std::string unreached = ctx_.producer->connection_failure();
   const auto create = [this](const std::string& topic) {
-    return ctx_.topics->create_topic(topic, lazy_topic_partitions, request_timeout);
+    return create_letter_topic(topic, lazy_topic_partitions);
   };
   const auto outputs = ctx_.outputs->get();
   watches_.resize(outputs->topics.size(), ProgressWatch(timeout_));
@@ -94,6 +113,9 @@ void OutputWatch::poll() {
     const std::uint64_t reported = totals.acknowledged + totals.failed;
     ProgressWatch& watch = watches_[i];
     watch.update(totals.emitted - reported, reported, now);
+    const bool may_be_missing = totals.emitted > 0 && totals.acknowledged == 0 && unreached.empty();
+    if (may_be_missing && !outputs->names.is_dead_letters(i))
+      static_cast<void>(require_sink(outputs->topics[i]));
     const auto lazy = lazy_topics_.find(i);
     const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
     if (!missing.empty()) {

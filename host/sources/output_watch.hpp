@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,10 +26,10 @@ class OutputWatch {
   OutputWatch(const SourceContext& ctx, const base::Alarm& alarm);
 
   // Checks every topic to which the source's records may produce output, because a record could not complete
-  // if one of them were missing. A missing dead-letter topic is created with `partition_count` partitions.
-  // It also fails until the sinks' retentions have been read.
+  // if one of them were missing. A missing dead-letter topic is created with `partition_count` partitions,
+  // unless it is lazy. It also fails until the sinks' retentions have been read.
   Result<void> require_outputs(const Source& source, std::uint32_t partition_count);
-  Result<void> require_sinks() const;
+  Result<void> require_sinks();
 
   // Checks for records that remain unacknowledged, and follows the retention of the sinks' topics.
   void poll();
@@ -36,6 +37,8 @@ class OutputWatch {
   management::Check check() const;
 
  private:
+  Result<void> create_letter_topic(const std::string& topic, std::uint32_t partition_count) const;
+  Result<void> require_sink(const std::string& topic);
   OutputTotals totals_of(std::size_t output) const;
 
   const SourceContext& ctx_;
@@ -43,6 +46,7 @@ class OutputWatch {
   const std::chrono::milliseconds timeout_;
   std::vector<ProgressWatch> watches_;  // one for each output topic
   std::map<engine::OutputIndex, LazyTopic> lazy_topics_;
+  std::set<std::string> requested_sinks_;
   RetentionWatch retentions_{ctx_, alarm_};
   mutable std::mutex mutex_;  // guards `reason_`
   std::string reason_;

@@ -122,8 +122,12 @@ Result<KafkaRequirements> kafka_requirements(const config::Config& config) {
     if (sink.timestamp == "auto") merge_acl(all, {"topic", sink.topic, "literal", {"DescribeConfigs"}});
   }
   for (const auto& [topic, output] : outputs.dead_letters) {
-    all.topics.push_back({topic, "dead letters"});
-    merge_acl(all, {"topic", topic, "literal", {"Read", "Write"}, {"Create"}});
+    all.topics.emplace_back(RequiredTopic{topic, "dead letters"}).settings = sources::letter_topic_settings();
+    merge_acl(all, {"topic",
+                    topic,
+                    "literal",
+                    {"Read", "Write"},
+                    {"Create", "Delete", "DescribeConfigs", "AlterConfigs"}});
   }
   if (!outputs.dead_letters.empty()) {
     const std::string topic = sources::settled_topic(config);

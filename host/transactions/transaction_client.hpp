@@ -3,6 +3,7 @@
 // producer. Calls block, and one thread makes them. The object refers to nothing else in the host, so that
 // its thread can be abandoned.
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -32,6 +33,7 @@ class TransactionClient {
     // With the file log, the topics whose partitions stand for the shards must be created here.
     bool creates_mark_topics = false;
     std::shared_ptr<OutputAudit> audit = std::make_shared<OutputAudit>();
+    std::uint32_t replication_factor = 0;  // of those topics; see journal::NewKafkaTopic
   };
 
   explicit TransactionClient(Options options) : options_(std::move(options)) {}

@@ -142,10 +142,8 @@ Result<FoundTopic> KafkaAdmin::State::find(const std::string& topic, const Kafka
 
 Result<FoundTopic> KafkaAdmin::State::make(const std::string& topic, const TopicRequest& request,
                                            const KafkaDeadline& deadline) const {
-  NewKafkaTopic wanted{topic, request.shards, request.replication_factor};
-  for (const auto& [name, value] : new_topic_settings()) wanted.settings.emplace_back(name, value);
-  if (wanted.replicas >= 3) wanted.settings.emplace_back("min.insync.replicas", "2");
-  if (wanted.replicas == 1) wanted.settings.emplace_back(flush_setting, "1");
+  NewKafkaTopic wanted{topic, request.shards, request.replication_factor, new_topic_settings()};
+  if (wanted.replicas == 1) wanted.optional_settings.emplace(flush_setting, "1");
   const auto created = create_topic(producer.get(), wanted, deadline);
   while (created) {
     SHOAL_TRY(found, find(topic, deadline));

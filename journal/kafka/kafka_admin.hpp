@@ -41,7 +41,7 @@ KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings);
 // setting and the fix.
 Result<void> check_topic_settings(const std::string& topic, const KafkaTopicSettings& settings);
 
-// Returns warnings about risky settings: too few replicas, too low a min.insync.replicas, or large segments.
+// Returns warnings about risky settings: too few replicas, or large segments.
 std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicSettings& settings,
                                      std::uint32_t replicas);
 
@@ -68,7 +68,7 @@ class KafkaAdmin {
   struct TopicRequest {
     std::string type;
     std::uint32_t shards = 0;
-    std::uint32_t replication_factor = 0;  // used for a new topic; 0 selects the brokers' default
+    std::uint32_t replication_factor = 0;  // used for a new topic; see NewKafkaTopic::replicas
     Writer writer = {};                    // names this host and the topics that feed the type
     OtherTopics other_topics = OtherTopics::refuse;
     bool is_for_import = false;

@@ -75,10 +75,10 @@ std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicS
         topic,
         setting_of(settings, flush_setting) == "1" ? ""
                                                    : ", and so may a power failure: set flush.messages=1"));
-  } else if (parse_number<std::int64_t>(in_sync).value_or(0) < 2) {
+  } else if (replicas == 2 && parse_number<std::int64_t>(in_sync).value_or(0) < 2) {
     warnings.push_back(
         fmt::format("the journal topic {} has min.insync.replicas={} of {} replicas: a write that only one "
-                    "broker has acknowledged can be lost; set it to 2",
+                    "broker has acknowledged can be lost; add a third replica",
                     topic, in_sync, replicas));
   }
   const std::string bytes = setting_of(settings, "segment.bytes");

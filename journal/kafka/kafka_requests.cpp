@@ -2,6 +2,9 @@
 
 #include <set>
 
+#include "journal/kafka/kafka_connections.hpp"
+#include "shoal/base/numbers.hpp"
+
 namespace shoal::journal {
 namespace {
 
@@ -32,6 +35,84 @@ std::optional<KafkaFailure> failure_of(const rd_kafka_ConfigResource_t* resource
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return std::nullopt;
   const char* detail = rd_kafka_ConfigResource_error_string(resource);
   return KafkaFailure{code, detail == nullptr ? "" : detail};
+}
+
+std::span<const rd_kafka_metadata_broker_t> brokers_of(const rd_kafka_metadata_t& metadata) {
+  return {metadata.brokers, static_cast<std::size_t>(metadata.broker_cnt)};
+}
+
+KafkaResult<void> request_topic(rd_kafka_t* client, const NewKafkaTopic& topic,
+                                const KafkaDeadline& deadline) {
+  KafkaErrorText text{};
+  const int replicas = topic.replicas == 0 ? -1 : static_cast<int>(topic.replicas);
+  const KafkaNewTopicHandle wanted(rd_kafka_NewTopic_new(
+      topic.name.c_str(), static_cast<int>(topic.partitions), replicas, text.data(), text.size()));
+  if (!wanted) return KafkaFailure{RD_KAFKA_RESP_ERR__INVALID_ARG, text.data()};
+  for (const auto& [name, value] : topic.settings)
+    rd_kafka_NewTopic_set_config(wanted.get(), name.c_str(), value.c_str());
+  const KafkaAdminOptionsHandle options(rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_CREATETOPICS));
+  rd_kafka_AdminOptions_set_request_timeout(options.get(), deadline.left_ms(), text.data(), text.size());
+  const KafkaQueueHandle results(rd_kafka_queue_new(client));
+  rd_kafka_NewTopic_t* request = wanted.get();
+  rd_kafka_CreateTopics(client, &request, 1, options.get(), results.get());
+  SHOAL_TRY(event, await_admin_result(results.get(), deadline));
+  std::size_t count = 0;
+  const auto* const* outcomes =
+      rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event.get()), &count);
+  for (const rd_kafka_topic_result_t* outcome : std::span(outcomes, count)) {
+    const auto code = rd_kafka_topic_result_error(outcome);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
+    const char* reason = rd_kafka_topic_result_error_string(outcome);
+    return KafkaFailure{code, reason == nullptr ? "" : reason};
+  }
+  return success();
+}
+
+KafkaResult<DescribedTopic> describe_resource(rd_kafka_t* client, rd_kafka_ResourceType_t kind,
+                                              const std::string& resource_name,
+                                              const KafkaDeadline& deadline) {
+  const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(kind, resource_name.c_str()));
+  rd_kafka_ConfigResource_t* all[] = {resource.get()};
+  const KafkaQueueHandle results(rd_kafka_queue_new(client));
+  rd_kafka_DescribeConfigs(client, all, 1, nullptr, results.get());
+  const auto event = await_admin_result(results.get(), deadline);
+  if (!event) return event.error();
+  std::size_t count = 0;
+  const auto* result = rd_kafka_event_DescribeConfigs_result(event.value().get());
+  const auto* resources = rd_kafka_DescribeConfigs_result_resources(result, &count);
+  DescribedTopic found;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (const auto failure = failure_of(resources[i])) return *failure;
+    std::size_t entries = 0;
+    const auto* configs = rd_kafka_ConfigResource_configs(resources[i], &entries);
+    for (std::size_t k = 0; k < entries; ++k) {
+      const char* value = rd_kafka_ConfigEntry_value(configs[k]);
+      const std::string name = rd_kafka_ConfigEntry_name(configs[k]);
+      found.all[name] = value == nullptr ? "" : value;
+      if (rd_kafka_ConfigEntry_source(configs[k]) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG)
+        found.own[name] = found.all[name];
+    }
+  }
+  return found;
+}
+
+// Reading them takes the ACL DescribeConfigs on the cluster, and some services do not offer it at all.
+KafkaResult<BrokerDefaults> read_defaults(rd_kafka_t* client, const KafkaDeadline& deadline) {
+  const std::int32_t controller = rd_kafka_controllerid(client, deadline.left_ms());
+  if (controller < 0) return KafkaFailure{RD_KAFKA_RESP_ERR__TIMED_OUT};
+  auto described = describe_resource(client, RD_KAFKA_RESOURCE_BROKER, std::to_string(controller), deadline);
+  if (!described && is_without_answer(described.error().code)) return described.error();
+  if (!described) return BrokerDefaults{};
+  auto& settings = described.value().all;
+  return BrokerDefaults{parse_number<std::uint32_t>(settings["default.replication.factor"]).value_or(1),
+                        parse_number<std::uint32_t>(settings[in_sync_setting]).value_or(1)};
+}
+
+CreationVerdict verdict_of(rd_kafka_resp_err_t code) {
+  if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR) return CreationVerdict::too_few_brokers;
+  const bool is_refused =
+      code == RD_KAFKA_RESP_ERR_POLICY_VIOLATION || code == RD_KAFKA_RESP_ERR_INVALID_CONFIG;
+  return is_refused ? CreationVerdict::refused_by_policy : CreationVerdict::final;
 }
 
 }  // namespace
@@ -108,31 +189,44 @@ ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> quer
   }
 }
 
+KafkaResult<KafkaLayout> fetch_layout(rd_kafka_t* client, const KafkaDeadline& deadline) {
+  SHOAL_TRY(metadata, fetch_metadata(client, MetadataScope::all_topics, {}, deadline));
+  KafkaLayout layout;
+  for (const auto& broker : brokers_of(*metadata)) layout.brokers.push_back(broker.id);
+  std::ranges::sort(layout.brokers);
+  for (const rd_kafka_metadata_topic_t& topic : topics_of(*metadata)) {
+    std::vector<PartitionReplicas>& partitions = layout.topics[topic.topic];
+    for (const auto& one : std::span(topic.partitions, static_cast<std::size_t>(topic.partition_cnt))) {
+      partitions.push_back(
+          {one.id, {one.replicas, one.replicas + one.replica_cnt}, static_cast<std::uint32_t>(one.isr_cnt)});
+    }
+  }
+  return layout;
+}
+
+std::optional<std::int32_t> find_controller(rd_kafka_t* client, const KafkaDeadline& deadline) {
+  const auto found = fetch_metadata(client, MetadataScope::brokers, {}, deadline);
+  if (!found) return std::nullopt;
+  const std::int32_t controller = rd_kafka_controllerid(client, deadline.left_ms());
+  if (std::ranges::count(brokers_of(*found.value()), controller, &rd_kafka_metadata_broker_t::id) == 0)
+    return std::nullopt;
+  return controller;
+}
+
 KafkaResult<void> create_topic(rd_kafka_t* client, const NewKafkaTopic& topic,
                                const KafkaDeadline& deadline) {
-  KafkaErrorText text{};
-  const int replicas = topic.replicas == 0 ? -1 : static_cast<int>(topic.replicas);
-  const KafkaNewTopicHandle wanted(rd_kafka_NewTopic_new(
-      topic.name.c_str(), static_cast<int>(topic.partitions), replicas, text.data(), text.size()));
-  if (!wanted) return KafkaFailure{RD_KAFKA_RESP_ERR__INVALID_ARG, text.data()};
-  for (const auto& [name, value] : topic.settings)
-    rd_kafka_NewTopic_set_config(wanted.get(), name.c_str(), value.c_str());
-  const KafkaAdminOptionsHandle options(rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_CREATETOPICS));
-  rd_kafka_AdminOptions_set_request_timeout(options.get(), deadline.left_ms(), text.data(), text.size());
-  const KafkaQueueHandle results(rd_kafka_queue_new(client));
-  rd_kafka_NewTopic_t* request = wanted.get();
-  rd_kafka_CreateTopics(client, &request, 1, options.get(), results.get());
-  SHOAL_TRY(event, await_admin_result(results.get(), deadline));
-  std::size_t count = 0;
-  const auto* const* outcomes =
-      rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event.get()), &count);
-  for (const rd_kafka_topic_result_t* outcome : std::span(outcomes, count)) {
-    const auto code = rd_kafka_topic_result_error(outcome);
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
-    const char* reason = rd_kafka_topic_result_error_string(outcome);
-    return KafkaFailure{code, reason == nullptr ? "" : reason};
-  }
-  return success();
+  SHOAL_TRY(layout, fetch_layout(client, deadline));
+  SHOAL_TRY(defaults, read_defaults(client, deadline));
+  std::optional<KafkaFailure> failure;
+  negotiate_topic(topic, layout, defaults, [&](const NewKafkaTopic& attempt) {
+    const KafkaResult<void> created = request_topic(client, attempt, deadline);
+    failure = created ? std::nullopt : std::optional(created.error());
+    return created ? CreationVerdict::final : verdict_of(failure->code);
+  });
+  if (!failure) return success();
+  if (failure->code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
+    failure->detail += " Start the other brokers, or set journal.kafka_replication_factor";
+  return *failure;
 }
 
 KafkaResult<void> delete_topic(rd_kafka_t* client, const std::string& topic, const KafkaDeadline& deadline) {
@@ -155,29 +249,7 @@ KafkaResult<void> delete_topic(rd_kafka_t* client, const std::string& topic, con
 
 KafkaResult<DescribedTopic> describe_topic(rd_kafka_t* client, const std::string& topic,
                                            const KafkaDeadline& deadline) {
-  const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
-  rd_kafka_ConfigResource_t* all[] = {resource.get()};
-  const KafkaQueueHandle results(rd_kafka_queue_new(client));
-  rd_kafka_DescribeConfigs(client, all, 1, nullptr, results.get());
-  const auto event = await_admin_result(results.get(), deadline);
-  if (!event) return event.error();
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_DescribeConfigs_result(event.value().get());
-  const auto* resources = rd_kafka_DescribeConfigs_result_resources(result, &count);
-  DescribedTopic found;
-  for (std::size_t i = 0; i < count; ++i) {
-    if (const auto failure = failure_of(resources[i])) return *failure;
-    std::size_t entries = 0;
-    const auto* configs = rd_kafka_ConfigResource_configs(resources[i], &entries);
-    for (std::size_t k = 0; k < entries; ++k) {
-      const char* value = rd_kafka_ConfigEntry_value(configs[k]);
-      const std::string name = rd_kafka_ConfigEntry_name(configs[k]);
-      found.all[name] = value == nullptr ? "" : value;
-      if (rd_kafka_ConfigEntry_source(configs[k]) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG)
-        found.own[name] = found.all[name];
-    }
-  }
-  return found;
+  return describe_resource(client, RD_KAFKA_RESOURCE_TOPIC, topic, deadline);
 }
 
 KafkaResult<void> alter_topic(rd_kafka_t* client, const std::string& topic,

@@ -16,6 +16,7 @@
 
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_options.hpp"
+#include "journal/kafka/topic_replicas.hpp"
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
@@ -94,22 +95,17 @@ enum class OffsetRetries { one, until_deadline };
 ListedOffsets list_offsets(rd_kafka_t* client, std::span<const OffsetQuery> queries, OffsetRetries retries,
                            const KafkaDeadline& deadline);
 
-struct NewKafkaTopic {
-  std::string name;
-  std::uint32_t partitions = 1;
-  std::uint32_t replicas = 0;  // 0 selects the broker's default
-  KafkaKeys settings{};
-};
+// It has all topics that the client may see.
+KafkaResult<KafkaLayout> fetch_layout(rd_kafka_t* client, const KafkaDeadline& deadline);
+// Returns the broker that takes admin requests, or nullopt if none does. The mock cluster reports a
+// controller that is not one of its brokers, and librdkafka would wait for it until the deadline.
+std::optional<std::int32_t> find_controller(rd_kafka_t* client, const KafkaDeadline& deadline);
 
-// Succeeds also if the topic exists. The brokers learn of a new topic a moment after this call has returned.
+// Chooses the replicas with `negotiate_topic`. Succeeds also if the topic exists. The brokers learn of a new
+// topic a moment after this call has returned.
 KafkaResult<void> create_topic(rd_kafka_t* client, const NewKafkaTopic& topic, const KafkaDeadline& deadline);
 // Succeeds also if the topic does not exist.
 KafkaResult<void> delete_topic(rd_kafka_t* client, const std::string& topic, const KafkaDeadline& deadline);
-
-struct DescribedTopic {
-  std::map<std::string, std::string> all;
-  std::map<std::string, std::string> own;  // the topic-level overrides
-};
 
 KafkaResult<DescribedTopic> describe_topic(rd_kafka_t* client, const std::string& topic,
                                            const KafkaDeadline& deadline);

@@ -165,6 +165,10 @@ shoal_kafka_test(letter_commands TIMEOUT 600 COMMAND test_letter_commands.py Com
 shoal_kafka_test(letter_faults TIMEOUT 900 COMMAND test_letter_commands.py Faults)
 set_property(TEST kafka.letter_commands kafka.letter_faults PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ENTRIES_MODULE=$<TARGET_FILE:entries>)
+shoal_kafka_test(own_topics GATE TIMEOUT 600 COMMAND test_own_topics.py Letters)
+shoal_kafka_test(own_replicas TIMEOUT 900 COMMAND test_own_topics.py Replicas)
+set_property(TEST kafka.own_topics kafka.own_replicas PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ENTRIES_MODULE=$<TARGET_FILE:entries>)
 shoal_kafka_test(exactly_once GATE TIMEOUT 900)
 shoal_kafka_test(flows GATE TIMEOUT 600)
 shoal_kafka_test(resharding TIMEOUT 1500)

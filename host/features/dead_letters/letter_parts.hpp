@@ -44,6 +44,8 @@ struct LetterParts {
   std::function<Result<engine::Catalogue::Entry>(const std::string& type)> find_type;
   // Whether the host knows its application's types and topics yet.
   std::function<bool()> has_started;
+  // Called after a request has replayed or discarded letters.
+  std::function<void()> on_settled = [] {};
   std::shared_ptr<std::atomic<bool>> is_stopping = std::make_shared<std::atomic<bool>>(false);
 };
 

@@ -64,12 +64,17 @@ Result<std::size_t> read_named_letters(LetterAccess& access, std::span<NamedLett
   };
   for (LetterRanges& ranges : ranges_of(std::move(places), Gaps::include)) {
     SHOAL_TRYV(access.read(ranges, take));
-    // A log drops a letter once it is settled, and a topic does so when it expires.
+    // A letter is gone once it is settled, but a topic with a retention may also have let it expire.
+    std::optional<bool> may_expire = ranges.is_log() ? std::optional(false) : std::nullopt;
     for (const LetterRanges::Range& range : ranges.ranges) {
       const auto end = wanted.lower_bound({ranges.store, range.partition, range.begin});
       for (auto gone = wanted.lower_bound({ranges.store, range.partition, 0}); gone != end; ++gone) {
+        if (!may_expire) {
+          SHOAL_TRY(retention, access.topics().retention(ranges.store));
+          may_expire = retention.has_value();
+        }
         gone->second->is_read = true;
-        gone->second->is_expired = !ranges.is_log();
+        gone->second->is_expired = *may_expire;
       }
     }
   }
@@ -170,6 +175,7 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
     }
   }
   SHOAL_TRYV(access.topics().mark_settled(std::move(marks), newest_ms));
+  parts.on_settled();
   if (!named.empty() && settled.remaining.size() == named.size())
     return why_unsettled(access, action, letters->front());
   for (auto index = static_cast<std::uint32_t>(named.size()); index < batch.letters.size(); ++index)

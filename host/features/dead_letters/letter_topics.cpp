@@ -12,8 +12,6 @@
 namespace shoal::control {
 namespace {
 
-// This is less than the time that a stopping host grants its threads.
-constexpr std::chrono::seconds letter_kafka_timeout{4};
 // These bound one read, including the letters that it passes over.
 constexpr std::int64_t offsets_per_read_max = 250'000;
 constexpr std::size_t bytes_per_read_max = 128 * 1024 * 1024;
@@ -31,7 +29,8 @@ kafka::RecordCopy copy_of_letter(const shoal_record& record, std::vector<shoal_h
 LetterTopics::LetterTopics(const config::Config& config)
     : kafka_(config.kafka),
       client_id_("shoal-" + config.node.name + "-dead-letters"),
-      settled_topic_(sources::settled_topic(config)) {
+      settled_topic_(sources::settled_topic(config)),
+      replication_factor_(config.journal.kafka_replication_factor) {
   kafka_.client["isolation.level"] = "read_committed";
 }
 
@@ -63,10 +62,13 @@ Result<LetterRanges> LetterTopics::extent(const std::string& topic) {
   std::vector<kafka::TopicPartition> partitions;
   for (std::int32_t index = 0; std::cmp_less(index, count); ++index)
     partitions.push_back({topic, Partition{index}});
+  SHOAL_TRY(starts, client_->start_offsets({std::nullopt, partitions, config::Start::earliest},
+                                           letter_kafka_timeout));
   SHOAL_TRY(ends, client_->ends(partitions, letter_kafka_timeout));
   LetterRanges found{topic};
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    if (ends[i].value > 0) found.ranges.push_back({partitions[i].partition.value, 0, ends[i].value});
+    if (starts[i].start < ends[i])
+      found.ranges.push_back({partitions[i].partition.value, starts[i].start.value, ends[i].value});
   }
   return found;
 }
@@ -102,6 +104,12 @@ bool LetterTopics::is_marked(Marks& marks, Offset offset, std::int64_t timestamp
 }
 
 Result<void> LetterTopics::read(LetterRanges& ranges, const LetterVisitor& visit) {
+  return read_all(ranges, [&visit](LetterPlace place, kafka::RecordCopy record, Marked marked) {
+    return visit(std::move(place), marked == Marked::yes ? std::nullopt : std::optional(std::move(record)));
+  });
+}
+
+Result<void> LetterTopics::read_all(LetterRanges& ranges, const RecordVisitor& visit) {
   SHOAL_TRY(marks, read_marks(ranges));
   std::vector<kafka::ScanStart> starts;
   // A range counts as read unless the scan stops inside it, because its last offsets may have no records.
@@ -116,11 +124,11 @@ Result<void> LetterTopics::read(LetterRanges& ranges, const LetterVisitor& visit
     const std::int64_t offset = record.offset.value;
     // The scan restarts at the partition's beginning if the range lies beyond its end.
     if (offset >= range.end || record.offset < starts[index].offset) return kafka::ScanStep::stop;
-    std::optional<kafka::RecordCopy> letter;
-    if (!is_marked(marks[index], record.offset, record.timestamp_ms))
-      letter = copy_of_letter(record.whole, headers);
-    const bool is_read = ++records <= offsets_per_read_max && bytes < bytes_per_read_max &&
-                         visit({ranges.store, range.partition, offset}, std::move(letter));
+    const Marked marked =
+        is_marked(marks[index], record.offset, record.timestamp_ms) ? Marked::yes : Marked::no;
+    const bool is_read =
+        ++records <= offsets_per_read_max && bytes < bytes_per_read_max &&
+        visit({ranges.store, range.partition, offset}, copy_of_letter(record.whole, headers), marked);
     bytes += record.value.size();
     if (!is_read) range.begin = offset;
     return is_read && offset + 1 < range.end ? kafka::ScanStep::next : kafka::ScanStep::stop;
@@ -131,8 +139,8 @@ Result<void> LetterTopics::read(LetterRanges& ranges, const LetterVisitor& visit
 Result<void> LetterTopics::prepare_marks() {
   SHOAL_TRY(count, partition_count(settled_topic_));
   if (count > 0) return success();
-  SHOAL_TRYV(
-      client_->create_topic(settled_topic_, 1, letter_kafka_timeout, sources::settled_topic_settings()));
+  SHOAL_TRYV(client_->create_topic(
+      {settled_topic_, 1, replication_factor_, sources::settled_topic_settings()}, letter_kafka_timeout));
   partition_counts_[settled_topic_] = 1;
   return success();
 }

@@ -9,7 +9,9 @@
 // The functions block. They fail with `unreachable` if Kafka does not answer, and with `refused` for a
 // missing ACL. Only one thread may use an object.
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <span>
@@ -23,15 +25,23 @@
 
 namespace shoal::control {
 
+// This is less than the time that a stopping host grants its threads.
+inline constexpr std::chrono::seconds letter_kafka_timeout{4};
+
 class LetterTopics {
  public:
+  enum class Marked : std::uint8_t { no, yes };  // whether the settled topic lists a record
+  using RecordVisitor = std::function<bool(LetterPlace, kafka::RecordCopy, Marked)>;
+
   explicit LetterTopics(const config::Config& config);
 
-  // Returns the partitions that have ever had a record, up to their last stable offsets. A topic that does
+  // Returns the partitions that have records, up to their last stable offsets. A topic that does
   // not exist has none.
   Result<LetterRanges> extent(const std::string& topic);
   // Advances each range past what was read, which is at most 250,000 records or 128 MiB in all.
   Result<void> read(LetterRanges& ranges, const LetterVisitor& visit);
+  // Like `read`, but also passes on the records that the settled topic lists.
+  Result<void> read_all(LetterRanges& ranges, const RecordVisitor& visit);
 
   // See TopicClient::retention. If it cannot be read, the result is Kafka's default.
   Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic);
@@ -61,6 +71,7 @@ class LetterTopics {
   config::Kafka kafka_;
   const std::string client_id_;
   const std::string settled_topic_;
+  const std::uint32_t replication_factor_;
   std::unique_ptr<kafka::TopicClient> client_;  // created on first use
   std::map<std::string, std::uint32_t> partition_counts_;
 };

@@ -11,7 +11,7 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
                    file/posix_storage_test.cpp record_codec_test.cpp file/sector_test.cpp
                    store/store_codec_test.cpp store_mark_test.cpp writer_test.cpp
                    fragments_test.cpp log_memory_test.cpp kafka/false_base_test.cpp
-                   kafka/kafka_bookmark_test.cpp file/file_bookmark_test.cpp
+                   kafka/kafka_bookmark_test.cpp file/file_bookmark_test.cpp kafka/topic_replicas_test.cpp
            THREADED file/log_thread_test.cpp
            LINKS shoal_journal_sim rapidcheck)
 

@@ -69,7 +69,8 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
       send(*ready_.front());
     if (bytes_in_flight_ > 0) return;
     for (const auto& [index, outcome] : vetoes_) {
-      if (results_[index].outcome != LetterOutcome::settled) results_[index].outcome = outcome;
+      if (results_[index].outcome != LetterOutcome::settled || delivery_.action == LetterAction::confirm)
+        results_[index].outcome = outcome;
     }
     delivery_.done(std::move(results_));
   }

@@ -26,11 +26,11 @@ bool is_postponed(DeadLetterReason reason) {
          reason == DeadLetterReason::repeated || reason == DeadLetterReason::unreadable;
 }
 
-LetterOutcome check_letter(const Shard& shard, const LetterId& id) {
+LetterOutcome check_letter(const Shard& shard, const LetterId& id, LetterAction action) {
   ShardLetters& letters = shard.requests().letters();
-  if (letters.is_settled(id)) return LetterOutcome::settled;
   const bool is_known =
       !id.is_logged() || !shard.is_durable() || letters.ledger().has(journal::LetterEvent::issued, id);
+  if (letters.is_settled(id) && (is_known || action != LetterAction::confirm)) return LetterOutcome::settled;
   return is_known ? LetterOutcome::pending : LetterOutcome::obsolete;
 }
 
@@ -149,7 +149,7 @@ Shard* LetterRun::shard_of(const Job& job) const {
 }
 
 bool LetterRun::has_capacity(const Shard& shard, LetterAction action) {
-  if (action == LetterAction::check) return true;
+  if (action == LetterAction::check || action == LetterAction::confirm) return true;
   if (action == LetterAction::discard) return outflow_.capacity().in_log;
   // Only a replay or a discard can end that blocker, and with it the wait of the deferred messages.
   Blockers blocked = shard.blockers<Work::message>();
@@ -191,10 +191,10 @@ LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t ind
     job->outcomes[index] = outcome;
     return Step::taken;
   };
-  const LetterOutcome state = check_letter(shard, letter.id);
+  const LetterOutcome state = check_letter(shard, letter.id, action);
   const bool has_failed_late = action == LetterAction::replay && late_failures_.erase(letter.id) > 0;
   if (has_failed_late && state == LetterOutcome::settled) return end_as(LetterOutcome::failed_again);
-  if (action == LetterAction::check || state == LetterOutcome::settled ||
+  if (action == LetterAction::check || action == LetterAction::confirm || state == LetterOutcome::settled ||
       (action == LetterAction::replay && state == LetterOutcome::obsolete))
     return end_as(state);
   // The receiver's later letters may go on, because they are queued behind this one.

@@ -54,7 +54,7 @@ std::optional<LetterRequest> decode_letter_request(std::string_view bytes) {
     if (!letter || request.letters.size() == letters_in_request_max) return std::nullopt;
     request.letters.push_back(std::move(*letter));
   }
-  if (!fields.ok() || request.action > LetterAction::discard) return std::nullopt;
+  if (!fields.ok() || request.action > LetterAction::confirm) return std::nullopt;
   return request;
 }
 

@@ -14,7 +14,8 @@
 
 namespace shoal::engine {
 
-enum class LetterAction : std::uint8_t { check, replay, discard };
+// `confirm` is a check that reports a letter which no log here has issued as obsolete, even if it is settled.
+enum class LetterAction : std::uint8_t { check, replay, discard, confirm };
 
 // A letter is settled once it has been replayed or discarded.
 enum class LetterOutcome : std::uint8_t {

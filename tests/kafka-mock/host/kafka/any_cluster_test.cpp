@@ -51,14 +51,14 @@ TEST_F(AnyClusterTest, CountsAndCreatesTopics) {
     ASSERT_FALSE(count);
     EXPECT_EQ(count.error().code, ErrorCode::not_found) << count.error().message;
   }
-  const auto created = client->create_topic(missing, 5, test_deadline);
+  const auto created = client->create_topic({missing, 5}, test_deadline);
   ASSERT_TRUE(created) << created.error().message;
   const auto count = client->partition_count(missing, test_deadline);
   ASSERT_TRUE(count) << count.error().message;
   if (!cluster->is_mock()) {
     EXPECT_EQ(count.value(), 5u);
   }
-  EXPECT_TRUE(client->create_topic(missing, 5, test_deadline));
+  EXPECT_TRUE(client->create_topic({missing, 5}, test_deadline));
 }
 
 TEST_F(AnyClusterTest, ResumesWhereItHasCommitted) {

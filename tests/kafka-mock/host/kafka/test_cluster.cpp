@@ -65,7 +65,7 @@ std::string TestCluster::make_topic(const std::string& name, std::uint32_t parti
   const std::string unique = name + "-" + std::to_string(::getpid()) + "-" +
                              std::to_string(std::chrono::steady_clock::now().time_since_epoch().count());
   auto client = TopicClient::create(config(), "shoal-test");
-  SHOAL_ASSERT(client && client.value()->create_topic(unique, partition_count, std::chrono::seconds(20)));
+  SHOAL_ASSERT(client && client.value()->create_topic({unique, partition_count}, std::chrono::seconds(20)));
   // A broker names a topic before it leads it. A batch that it refuses meanwhile would come out of order.
   for (std::int32_t partition = 0; partition < static_cast<std::int32_t>(partition_count); ++partition) {
     const auto is_led = [&] {

@@ -34,7 +34,7 @@ TEST_F(TopicClientTest, CountsPartitions) {
 
 TEST_F(TopicClientTest, RefusesWhatIsNoTopicName) {
   EXPECT_EQ(client->partition_count("a b", test_deadline).error().code, ErrorCode::invalid_argument);
-  EXPECT_EQ(client->create_topic("", 1, test_deadline).error().code, ErrorCode::invalid_argument);
+  EXPECT_EQ(client->create_topic({"", 1}, test_deadline).error().code, ErrorCode::invalid_argument);
 }
 
 TEST_F(TopicClientTest, AMissingTopicIsNotFoundAndNotCreated) {
@@ -72,14 +72,14 @@ TEST_F(TopicClientTest, ListsOffsetsAgainWhenAPartitionHasGotALeader) {
 }
 
 TEST_F(TopicClientTest, CreatesATopicWithoutAnAdminApi) {
-  const auto created = client->create_topic("flights.dead-letters", 3, test_deadline);
+  const auto created = client->create_topic({"flights.dead-letters", 3}, test_deadline);
   ASSERT_TRUE(created) << created.error().message;
   EXPECT_TRUE(client->partition_count("flights.dead-letters", test_deadline));
 }
 
 TEST_F(TopicClientTest, ATopicThatExistsIsCreatedAlready) {
   cluster.make_topic("there", 2);
-  ASSERT_TRUE(client->create_topic("there", 5, test_deadline));
+  ASSERT_TRUE(client->create_topic({"there", 5}, test_deadline));
   EXPECT_EQ(client->partition_count("there", test_deadline).value(), 2u);
 }
 

@@ -42,9 +42,10 @@ TEST(KafkaAdminRulesTest, AMessageMayBeLonger) {
 TEST(KafkaAdminRulesTest, TooFewReplicasAreAWarning) {
   KafkaTopicSettings settings = {{"min.insync.replicas", "1"}};
   EXPECT_THAT(warnings_of("t", settings, 1), ElementsAre(HasSubstr("one replica")));
-  EXPECT_THAT(warnings_of("t", settings, 3), ElementsAre(HasSubstr("min.insync.replicas=1 of 3")));
+  EXPECT_THAT(warnings_of("t", settings, 2), ElementsAre(HasSubstr("min.insync.replicas=1 of 2")));
+  EXPECT_THAT(warnings_of("t", settings, 3), IsEmpty()) << "the host raises the minimum";
   settings["min.insync.replicas"] = "2";
-  EXPECT_THAT(warnings_of("t", settings, 3), IsEmpty());
+  EXPECT_THAT(warnings_of("t", settings, 2), IsEmpty());
 }
 
 }  // namespace
