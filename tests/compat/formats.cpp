@@ -454,7 +454,9 @@ void print_dead_letters() {
                                  4};
   for (const auto& [name, action] : {std::pair("check", LetterAction::check),
                                      {"replay", LetterAction::replay},
-                                     {"discard", LetterAction::discard}}) {
+                                     {"discard", LetterAction::discard},
+                                     {"confirm", LetterAction::confirm}}) {
+    if (action == LetterAction::confirm && cluster::active_version() < letter_confirmation_version) continue;
     std::string request = begin_letter_request(action);
     put_letter(request, action, read_letter(record).value());
     SHOAL_ASSERT(decode_letter_request(request).has_value());

@@ -4,13 +4,9 @@
 
 #include <map>
 
-#include "cluster/version.hpp"
 #include "host/features/dead_letters/letter_access.hpp"
 
 namespace shoal::control {
-
-// Hosts of earlier versions refuse LetterAction::confirm.
-inline constexpr cluster::Version letter_trimming_version = 4;
 
 // Each entry is the end of a partition's prefix. A partition has no entry if that prefix is empty.
 struct SettledPrefixes {
@@ -19,7 +15,7 @@ struct SettledPrefixes {
   std::map<Partition, Offset> doubtful;
 };
 
-// It blocks. Requires: `letter_trimming_version` is active.
+// It blocks. Requires: `letter_confirmation_version` is active.
 Result<SettledPrefixes> find_settled_prefixes(const LetterParts& parts, LetterAccess& access,
                                               LetterRanges extent);
 

@@ -99,7 +99,7 @@ class LetterUpkeep {
   }
 
   Result<void> trim(const LetterRanges& extent) {
-    if (cluster::active_version() < letter_trimming_version) return success();
+    if (cluster::active_version() < engine::letter_confirmation_version) return success();
     SHOAL_TRY(prefixes, find_settled_prefixes(parts_, access_, extent));
     management::HealthIssue issue{
         .code = "dead_letters_undeleted",

@@ -10,12 +10,14 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/version.hpp"
 #include "host/engine/turns/letter.hpp"
 
 namespace shoal::engine {
 
 // `confirm` is a check that reports a letter which no log here has issued as obsolete, even if it is settled.
 enum class LetterAction : std::uint8_t { check, replay, discard, confirm };
+inline constexpr cluster::Version letter_confirmation_version = 4;  // adds `confirm`
 
 // A letter is settled once it has been replayed or discarded.
 enum class LetterOutcome : std::uint8_t {
