@@ -53,14 +53,14 @@ class Reminders(unittest.TestCase):
         host = self.start_host()
         body = {"name": "tea", "in_ms": SOON_MS, "by": 5, "count": 0, "then": "timers"}
         self.assertEqual(200, host.ask("pad", "a", "remind", body)[0])
-        self.assertIn("reminder shoal.timer.flush: due", host.shoal("entity", "show", "pad", "a")[1])
+        self.assertIn("reminder shoal.timer.flush: due", host.shoal("entity", "show", "pad", "a")[2])
         for _ in range(2):
             host.kill()
             host.start_ready()
             host.wait_equal(
                 {"sum": 5, "changes": 1}, lambda: host.ask("pad", "a", "look", {})[1], "the timer"
             )
-            self.assertNotIn("shoal.timer", host.shoal("entity", "show", "pad", "a")[1])
+            self.assertNotIn("shoal.timer", host.shoal("entity", "show", "pad", "a")[2])
 
     def test_one_whose_time_has_passed_while_no_host_ran_comes_and_wakes_its_entity(self):
         host = self.start_host()
