@@ -9,12 +9,15 @@
 #include <sys/socket.h>
 
 #include <cstring>
-#include <fstream>
+#include <sstream>
+
+#include "shoal/base/files.hpp"
 
 namespace shoal::transport {
 namespace {
 
 constexpr std::uint32_t overflow_uid_default = 65'534;
+constexpr std::size_t kernel_file_bytes_max = 16 * 1024;
 
 // `get_name` is getsockname or getpeername.
 std::optional<SocketEnd> socket_end(int socket, int (*get_name)(int, sockaddr*, socklen_t*)) {
@@ -66,15 +69,21 @@ std::optional<std::uint32_t> socket_owner(const std::optional<SocketEnd>& source
   return is_owned ? std::optional(reply.socket.idiag_uid) : std::nullopt;
 }
 
+// The stream is empty if the file cannot be read.
+std::istringstream kernel_file(const char* path) {
+  const Result<std::string> text = read_file(path, kernel_file_bytes_max);
+  return std::istringstream(text ? text.value() : "");
+}
+
 // See user_namespaces(7). Only a map whose first range has every id leaves no user out.
 std::optional<std::uint32_t> id_of_unmapped_users() {
   std::uint32_t inside = 0;
   std::uint32_t outside = 0;
   std::uint32_t count = 0;
-  std::ifstream("/proc/self/uid_map") >> inside >> outside >> count;
+  kernel_file("/proc/self/uid_map") >> inside >> outside >> count;
   if (count == UINT32_MAX) return std::nullopt;
   std::uint32_t uid = 0;
-  return std::ifstream("/proc/sys/kernel/overflowuid") >> uid ? uid : overflow_uid_default;
+  return kernel_file("/proc/sys/kernel/overflowuid") >> uid ? uid : overflow_uid_default;
 }
 
 }  // namespace

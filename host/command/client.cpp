@@ -7,6 +7,7 @@
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
 #include "host/http/http_client.hpp"
+#include "host/http/local_token.hpp"
 
 namespace shoal::command {
 namespace {
@@ -30,8 +31,8 @@ std::string refusal_text(const management::HttpReply& response) {
                      response.status);
 }
 
-std::string_view token_advice(const Client& client, unsigned status) {
-  if (status != 401) return "";
+std::string_view token_advice(const Client& client, const management::HttpReply& response) {
+  if (response.status != 401 || !response.local_token_file.empty()) return "";
   return client.token.empty()
              ? "\nno token was sent: set SHOAL_TOKEN to one from 'shoal token add'"
              : "\nthe host does not know the token: check SHOAL_TOKEN, and 'shoal token list'";
@@ -62,7 +63,7 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
                                           .body_type = operation.body_type,
                                           .kept_connection = keeps_connection ? &connection_ : nullptr,
                                           .reply_bytes_max = std::uint64_t{1} << 30};
-  const auto sent = management::http_call(options, encoded.method, encoded.target, encoded.body);
+  const auto sent = send(options, encoded);
   if (!sent && has_connected && !in_doubt_advice.empty() && operation.access == management::Access::change)
     return CallError{error(ErrorCode::failed, "{}\n{}", sent.error().message, in_doubt_advice)};
   if (!sent) {
@@ -72,7 +73,7 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
   const management::HttpReply& response = sent.value();
   if (response.status < 200 || response.status > 299) {
     return CallError{error(ErrorCode::failed, "host {}: {}{}", address_of(*this), refusal_text(response),
-                           token_advice(*this, response.status)),
+                           token_advice(*this, response)),
                      response.status};
   }
   if (reply.kind() == management::Value::Kind::object && expects_body(operation, response.status)) {
@@ -84,6 +85,30 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
     }
   }
   return operation.content_type == "application/json" ? on_one_line(response.body) : response.body;
+}
+
+// A host that does not recognize this user names its local token. A refused request has not run, and so can
+// be repeated.
+Result<management::HttpReply> Client::send(const management::ClientOptions& options,
+                                           const management::EncodedRequest& request) const {
+  const auto attempt = [&] {
+    management::ClientOptions used = options;
+    if (local_token_) {
+      // The token is worthless anywhere but at its own address, so its recipient needs no check.
+      if (!uses_tls) used.host = local_token_->host;
+      used.token.clear();
+      used.headers.emplace_back("Authorization", "Bearer " + local_token_->token);
+    }
+    return management::http_call(used, request.method, request.target, request.body);
+  };
+  Result<management::HttpReply> reply = attempt();
+  if (!reply || reply.value().status != 401) return reply;
+  auto stored = management::read_local_token(reply.value().local_token_file, port);
+  if (!stored || (host != "localhost" && address_of(*this) != fmt::format("{}:{}", stored->host, port)))
+    return reply;
+  local_token_ = std::make_shared<const management::StoredToken>(std::move(*stored));
+  connection_.reset();  // it may lead to a process that had the port before the host
+  return attempt();
 }
 
 void Client::warn_of_clear_text() const {

@@ -14,7 +14,10 @@
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
+struct ClientOptions;
 struct HttpConnection;
+struct HttpReply;
+struct StoredToken;
 namespace endpoints {}
 }  // namespace shoal::management
 
@@ -87,10 +90,14 @@ struct Client {
   // with a `describe` function (see fields.hpp).
   CallResult<std::string> exchange(const management::Operation& operation, management::Value request,
                                    management::Value reply) const;
+  Result<management::HttpReply> send(const management::ClientOptions& options,
+                                     const management::EncodedRequest& request) const;
   void warn_of_clear_text() const;
 
   mutable bool has_warned_of_clear_text_ = false;
   mutable std::shared_ptr<management::HttpConnection> connection_{};
+  mutable std::shared_ptr<const management::StoredToken>
+      local_token_{};  // set once the host has asked for it
 };
 
 }  // namespace shoal::command

@@ -51,7 +51,9 @@ async function get(target, timeoutMs) {
     }
     const isProblem = type === "application/problem+json";
     const message = isProblem ? JSON.parse(text).detail : `the response had status ${response.status}`;
-    return { error: { status: response.status, message } };
+    // A port without tokens names that file if it does not admit the client's user.
+    const isOutsider = response.headers.has("Shoal-Token-File");
+    return { error: { status: response.status, message, isOutsider } };
   } catch {
     return { error: { status: 0, message: "the host does not answer" } };
   }

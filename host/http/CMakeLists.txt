@@ -11,6 +11,7 @@ shoal_library(shoal_router
     dashboard_files.cpp
     forwarding.cpp
     idempotency_key.cpp
+    local_token.cpp
     member_wire.cpp
     openapi.cpp
     problem.cpp
@@ -34,8 +35,8 @@ shoal_library(shoal_http
     event_loop.cpp
     http_client.cpp
     listener.cpp
+    local_users.cpp
     member_calls.cpp
-    peer.cpp
     server.cpp
     server_certificate.cpp
   LINKS shoal_router Threads::Threads)

@@ -12,7 +12,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/beast/http/status.hpp>
 
-#include "host/http/peer.hpp"
+#include "cluster/transport/socket_peer.hpp"
 #include "host/http/problem.hpp"
 
 namespace shoal::management {
@@ -37,6 +37,13 @@ constexpr std::chrono::milliseconds stream_silence_max = 10s;
 void clear_buffer(std::string& buffer) {
   buffer.clear();
   if (buffer.capacity() > small_buffer_bytes) buffer.shrink_to_fit();
+}
+
+// Returns "10.0.0.7:51234", or "127.0.0.1:51234 (uid 1000)".
+std::string describe_peer(int socket, std::optional<std::uint32_t> user) {
+  const std::optional<transport::SocketEnd> client = transport::remote_end(socket);
+  if (!client) return "a closed connection";
+  return user ? fmt::format("{} (uid {})", client->text(), *user) : client->text();
 }
 
 // Appends the status line and the header fields that do not depend on the connection.
@@ -65,7 +72,10 @@ Connection::Connection(EventLoop& loop, int socket, std::uint64_t id, EventLoop:
       socket_(socket, server_.options.certificate.get()),
       id_(id),
       place_(place),
-      peer_(describe_peer(socket, !server_.options.is_ingress)),
+      user_(server_.options.is_ingress && server_.options.tokens ? std::nullopt
+                                                                 : server_.users.user_of(socket)),
+      is_outsider_(!server_.options.tokens && !server_.users.admits(user_)),
+      peer_(describe_peer(socket, user_)),
       timer_(loop.executor()) {}
 
 void Connection::start() {
@@ -115,7 +125,7 @@ void Connection::parse() {
   }
   if (std::optional<Response> invalid = reader_.read(input_)) return refuse(std::move(*invalid));
   if (!reader_.is_complete()) return await_input();
-  if (!server_.options.tokens) is_stranger_ = false;
+  if (!server_.routes.needs_token(reader_.request())) is_stranger_ = false;
   if (!is_stranger_) loop_.set_standing(place_, Standing::busy);
   keeps_alive_ = reader_.keeps_alive();
   state_ = State::waiting;
@@ -127,16 +137,18 @@ void Connection::parse() {
 std::optional<Response> Connection::admit() {
   Request& request = reader_.request();
   request.peer = peer_;
+  request.is_outsider = is_outsider_;
   std::optional<Response> refusal = server_.routes.admit(request);
   if (request.caller && std::exchange(is_stranger_, false)) wait_for_client(server_.options.request_timeout);
   token_name_ = request.caller ? std::string_view(request.caller->name) : std::string_view();
   if (refusal) return refusal;
   const std::size_t body_bytes = reader_.body_bytes_expected();
   if (!request.caller && body_bytes == 0) return std::nullopt;  // probes work however full the buffers are
-  if (!request.caller && server_.options.tokens)
+  const bool needs_token = server_.routes.needs_token(request);
+  if (!request.caller && needs_token)
     return problem(413, "body_too_large", "a request without a token must not have a body", request.target);
   // Otherwise a token that may only read could use up the buffers of those that call.
-  if (server_.options.tokens && !request.takes_body && body_bytes > small_buffer_bytes)
+  if (needs_token && !request.takes_body && body_bytes > small_buffer_bytes)
     return problem(413, "body_too_large", "this endpoint takes no body", request.target);
   // Large bodies get only half of the buffers, so that they cannot block the small ones.
   const std::size_t bytes_max =

@@ -73,6 +73,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   ClientSocket socket_;
   const std::uint64_t id_;
   const EventLoop::Places::iterator place_;  // invalid once the connection is closed
+  const std::optional<std::uint32_t> user_;  // the owner of the client's socket, if it is known
+  const bool is_outsider_;                   // see Request
   const std::string peer_;
   State state_ = State::idle;
   bool is_stranger_ = true;

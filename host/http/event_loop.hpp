@@ -22,6 +22,7 @@
 #include "host/http/answer_queue.hpp"
 #include "host/http/buffer_budget.hpp"
 #include "host/http/call_counter.hpp"
+#include "host/http/local_users.hpp"
 #include "host/http/router.hpp"
 #include "host/http/server.hpp"
 
@@ -33,6 +34,7 @@ class Connection;
 struct ServerState {
   const ServerOptions options;
   const Router routes;
+  const LocalUsers users{options.group};
   std::atomic<std::size_t> connections{0};
   std::atomic<std::size_t> strangers{0};
   std::atomic<std::size_t> streams{0};
@@ -54,7 +56,7 @@ class EventLoop {
   // A full server evicts connections in this order, but never a busy one.
   enum class Standing : std::uint8_t {
     closing,   // has had its last response
-    stranger,  // has not sent a valid token yet or, on a port without tokens, a complete request
+    stranger,  // has not sent a valid token yet or, if it needs none, a complete request
     idle,      // the server is waiting for the client
     busy,      // the client is waiting for the server
   };

@@ -30,6 +30,9 @@ struct Request {
   std::string authorization{};                     // empty if the header is absent or repeated
   std::string peer{};                              // the client's address, for the audit log
   bool is_conditional = false;                     // it has an If-Match or If-None-Match header
+  // The client's user needs a token although the port does not. `Router::admit` clears this for the local
+  // token.
+  bool is_outsider = false;
 
   // `Router::admit` sets the remaining fields.
   bool takes_body = false;                 // whether the endpoint has a request body

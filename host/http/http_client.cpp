@@ -16,8 +16,10 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 
+#include "cluster/transport/socket_peer.hpp"
+#include "host/api/percent.hpp"
 #include "host/http/idempotency_key.hpp"
-#include "host/http/peer.hpp"
+#include "host/http/local_token.hpp"
 #include "shoal/base/numbers.hpp"
 
 namespace shoal::management {
@@ -174,7 +176,7 @@ class Call {
     error_code failure;
     const tcp::endpoint server = stream_.socket().remote_endpoint(failure);
     if (failure) return broken(failure);
-    if (!is_loopback_peer(server.address()) || !are_users_reported(socket)) {
+    if (!is_loopback_peer(server.address()) || !transport::are_users_reported(socket)) {
       // The kernel no longer reports a connection that the server has reset.
       if (connection_.has_input_within(0)) return broken(http::error::end_of_stream);
       if (options_.on_exposed_token) options_.on_exposed_token();
@@ -193,7 +195,7 @@ class Call {
   Result<std::uint32_t> await_server_user() {
     const auto deadline = std::chrono::steady_clock::now() + options_.timeout;
     for (int pause_ms = 1;; pause_ms = std::min(2 * pause_ms, 50)) {
-      if (const std::optional<std::uint32_t> uid = peer_user(stream_.socket().native_handle())) return *uid;
+      if (const auto uid = transport::peer_user(stream_.socket().native_handle())) return *uid;
       if (connection_.has_input_within(pause_ms)) return broken(http::error::end_of_stream);
       if (std::chrono::steady_clock::now() >= deadline) return broken(beast::error::timeout);
     }
@@ -270,6 +272,7 @@ class Call {
     const std::string retry_after(parser.get()[http::field::retry_after]);
     const std::string seconds = retry_after.substr(0, retry_after.find_first_not_of("0123456789"));
     reply.retry_after_seconds = parse_number<std::uint32_t>(seconds).value_or(0);
+    reply.local_token_file = percent_decode(std::string(parser.get()[local_token_header])).value_or("");
     reply.body = std::move(parser.get().body());
     return reply;
   }

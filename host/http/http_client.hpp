@@ -49,6 +49,7 @@ struct HttpReply {
   unsigned status = 0;
   std::string body;
   std::uint32_t retry_after_seconds = 0;  // 0 unless the header Retry-After has a number
+  std::string local_token_file{};         // empty unless a refusal names the file of a LocalToken
 };
 
 // Sends `body` for POST and PUT. An HTTP error status is returned as a normal reply.

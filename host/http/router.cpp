@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "host/api/health.hpp"
 #include "host/api/json_codec.hpp"
 #include "host/api/percent.hpp"
 #include "host/http/dashboard_files.hpp"
@@ -102,11 +103,39 @@ std::string audited_fields(const Operation& operation, Value request) {
   return body.empty() ? "" : write_json(body);
 }
 
+// Monitoring systems run as users of their own.
+bool is_open_on_loopback(const Operation& operation) {
+  return operation.path == endpoints::healthz.operation.path ||
+         operation.path == endpoints::show_metrics.operation.path;
+}
+
+Response outsider_refusal(const Request& request, const LocalToken* token) {
+  std::string detail = fmt::format(
+      "without a token, this port admits only the host's user, root and the group node.management_group, and "
+      "the client at {} is not known to be one of them: connect as one of those users",
+      request.peer);
+  std::string header;
+  if (token != nullptr) {
+    const Result<void> stored = token->store();
+    detail += stored ? ", or use the token in " + token->file().string() : "; " + stored.error().message;
+    header = fmt::format("{}: {}\r\n", local_token_header, percent_encode(token->file().native()));
+  }
+  Response response = problem(401, "unauthenticated", detail, request.target);
+  response.headers += header;
+  return response;
+}
+
 }  // namespace
 
+const std::shared_ptr<const TokenFile>& Router::tokens() const {
+  return options_.tokens ? options_.tokens : options_.optional_tokens;
+}
+
 std::optional<Response> Router::admit(Request& request) const {
-  if (options_.tokens) {
-    request.caller = options_.tokens->authenticate(request.authorization);
+  if (request.is_outsider && options_.local_token && options_.local_token->is_in(request.authorization))
+    request.is_outsider = false;
+  if (needs_token(request)) {
+    if (tokens()) request.caller = tokens()->authenticate(request.authorization);
   } else if (options_.optional_tokens) {
     if (const auto known = options_.optional_tokens->identify(request.authorization))
       request.caller = std::make_shared<const Caller>(Caller{known->name, {{Right::admin}}});
@@ -125,7 +154,7 @@ std::optional<Response> Router::admit(Request& request) const {
   const Route* route = route_of_method(routes, request.method);
   if (auto refusal = authorize(request, route, segments)) return refusal;
   if (route == nullptr)
-    return options_.tokens ? std::optional(no_route(routes, request.target)) : std::nullopt;
+    return needs_token(request) ? std::optional(no_route(routes, request.target)) : std::nullopt;
   request.takes_body = has_body(*route->operation);
   const Right right = route->operation->right;
   if (right == Right::admin || right == Right::operate ||
@@ -137,21 +166,27 @@ std::optional<Response> Router::admit(Request& request) const {
 // `route` is null if no endpoint matches. Only the holder of a token learns that.
 std::optional<Response> Router::authorize(const Request& request, const Route* route,
                                           std::span<const std::string_view> segments) const {
-  if (!options_.tokens || (route != nullptr && route->operation->right == Right::none)) return std::nullopt;
-  if (!request.caller) {
-    if (const auto known = options_.tokens->identify(request.authorization); known && known->has_expired()) {
-      return problem(401, "unauthenticated",
-                     fmt::format("the token of {} expired at {}: create a new one with 'shoal token add'",
-                                 known->name, known->expiry_text()),
-                     request.target);
-    }
+  if (!needs_token(request) || (route != nullptr && route->operation->right == Right::none))
+    return std::nullopt;
+  if (request.is_outsider && route != nullptr && is_open_on_loopback(*route->operation)) return std::nullopt;
+  if (!request.caller) return unauthenticated(request);
+  return route == nullptr ? std::nullopt : refuse_without(needed_grant(*route, segments), request);
+}
+
+Response Router::unauthenticated(const Request& request) const {
+  const std::shared_ptr<const Caller> known = tokens() ? tokens()->identify(request.authorization) : nullptr;
+  if (known && known->has_expired()) {
     return problem(401, "unauthenticated",
-                   request.authorization.empty()
-                       ? "this request needs a token: send the header 'Authorization: Bearer TOKEN'"
-                       : "the Authorization header has no bearer token that this host accepts",
+                   fmt::format("the token of {} expired at {}: create a new one with 'shoal token add'",
+                               known->name, known->expiry_text()),
                    request.target);
   }
-  return route == nullptr ? std::nullopt : refuse_without(needed_grant(*route, segments), request);
+  if (request.is_outsider) return outsider_refusal(request, options_.local_token.get());
+  return problem(401, "unauthenticated",
+                 request.authorization.empty()
+                     ? "this request needs a token: send the header 'Authorization: Bearer TOKEN'"
+                     : "the Authorization header has no bearer token that this host accepts",
+                 request.target);
 }
 
 // A flood of lines must neither fill the disk nor displace others, so each token's name has its own limit.
@@ -220,10 +255,10 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
                              asker,
                              options_.answer_timeout * operation.timeout_factor,
                              {&operation, request.target, operation.access, deliver},
-                             {options_.is_ingress, options_.tokens != nullptr}});
-  if (options_.tokens && handling.response && handling.response->next) {
+                             {options_.is_ingress, needs_token(request)}});
+  if (needs_token(request) && request.caller && handling.response && handling.response->next) {
     // A stream ends when its token is revoked or expires.
-    handling.response->next = [next = std::move(handling.response->next), tokens = options_.tokens,
+    handling.response->next = [next = std::move(handling.response->next), tokens = tokens(),
                                header = request.authorization, needed = needed_grant(*route, segments)] {
       const std::shared_ptr<const Caller> caller = tokens->authenticate(header);
       return caller && caller->has(needed) ? next() : std::nullopt;

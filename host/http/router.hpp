@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "host/http/audit.hpp"
+#include "host/http/local_token.hpp"
 #include "host/http/rate_limiter.hpp"
 #include "host/http/route_table.hpp"
 #include "host/http/token_file.hpp"
@@ -24,8 +25,10 @@ struct RouteOptions {
   std::shared_ptr<const TokenFile> tokens{};         // null if the port needs no tokens
   bool is_ingress = false;                           // accept any name in the Host header
   AuditSink audit{};
-  // On a port that needs no tokens, these only name the caller, for idempotency keys and the audit log.
+  // On a port that needs no tokens, these give an outsider their rights. For other clients they only name the
+  // caller, for idempotency keys and the audit log.
   std::shared_ptr<const TokenFile> optional_tokens{};
+  std::shared_ptr<const LocalToken> local_token{};  // may be null
 };
 
 // The table must outlive the router.
@@ -48,9 +51,13 @@ class Router {
   // Handles a request that another member has forwarded.
   Handling handle(const MemberRequest& request, const Deliver& deliver) const;
 
+  bool needs_token(const Request& request) const { return options_.tokens || request.is_outsider; }
   const RouteOptions& options() const { return options_; }
 
  private:
+  // The tokens that are accepted from a client that needs one. May be null.
+  const std::shared_ptr<const TokenFile>& tokens() const;
+  Response unauthenticated(const Request& request) const;
   std::optional<Response> authorize(const Request& request, const Route* route,
                                     std::span<const std::string_view> segments) const;
   // Whether the rate limit allows another audit line of these `lines`, such as "reads".

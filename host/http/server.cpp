@@ -49,8 +49,14 @@ Result<Server> Server::start(ServerOptions options, const RouteTable& routes) {
   SHOAL_TRY(listener, listen_on({options.address, options.port,
                                  options.is_ingress ? PortRole::ingress : PortRole::management}));
   const std::size_t threads = options.threads;
-  const RouteOptions of_port{listener.port, options.answer_timeout, options.tokens,
-                             is_public,     options.audit,          options.optional_tokens};
+  RouteOptions of_port{listener.port, options.answer_timeout, options.tokens,
+                       is_public,     options.audit,          options.optional_tokens};
+  if (!options.tokens && !options.local_token_file.empty()) {
+    of_port.local_token = std::make_shared<const LocalToken>(options.local_token_file,
+                                                             host_and_port(options.address, listener.port));
+    // A host must start on a full disk. Each refusal tries again, and reports a failure.
+    static_cast<void>(of_port.local_token->store());
+  }
   auto impl = std::make_unique<Impl>(std::move(options), routes, of_port);
   auto& loops = impl->loops;
   try {

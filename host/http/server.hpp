@@ -5,8 +5,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -39,6 +41,10 @@ struct ServerOptions {
   bool is_ingress = false;
   AuditSink audit{};
   std::shared_ptr<const TokenFile> optional_tokens{};  // see RouteOptions
+  // Without `tokens`, the port admits this process's user, root, the members of `group`, and the holder of
+  // the LocalToken, which the server writes to `local_token_file` unless that is empty.
+  std::optional<std::uint32_t> group{};
+  std::filesystem::path local_token_file{};
   // Tells whether an entity type exists. If it is set, the server counts its responses. [any-thread]
   std::function<bool(std::string_view name)> is_type{};
 };

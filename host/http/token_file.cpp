@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "cluster/transport/key_file.hpp"
+#include "cluster/transport/keys.hpp"
 #include "shoal/base/descriptor.hpp"
 #include "shoal/base/files.hpp"
 #include "shoal/base/numbers.hpp"
@@ -147,10 +148,7 @@ Result<std::string> add_token(const std::filesystem::path& path, const Caller& c
   if (!shoal::detail::is_message_name(caller.name))
     return error(ErrorCode::invalid_argument, token_name_rule);
   if (caller.grants.empty()) return error(ErrorCode::invalid_argument, "a token needs at least one right");
-  if (sodium_init() < 0) return error(ErrorCode::failed, "libsodium cannot be initialized");
-  TokenBytes secret{};
-  randombytes_buf(secret.data(), secret.size());
-  std::string token = std::string(token_prefix) + token_hex(secret);
+  std::string token = generate_token();
   std::string line = caller.name + " " + token_hash(token);
   for (const Grant& grant : caller.grants) line += " " + grant.text();
   if (caller.expiry) line += fmt::format(" {}{}", expiry_prefix, caller.expiry_text());
@@ -184,6 +182,22 @@ Result<std::size_t> remove_tokens(const std::filesystem::path& path, std::string
   };
   SHOAL_TRYV(edit_tokens(path, edit));
   return removed.size();
+}
+
+std::string generate_token() { return std::string(token_prefix) + transport::random_hex(); }
+
+bool is_generated_token(std::string_view text) {
+  return text.starts_with(token_prefix) && text.size() == token_prefix.size() + 2 * token_bytes &&
+         text.find_first_not_of(token_digits, token_prefix.size()) == std::string_view::npos;
+}
+
+std::string_view bearer_token(std::string_view authorization) {
+  constexpr std::string_view scheme = "bearer ";
+  if (authorization.size() <= scheme.size() ||
+      ::strncasecmp(authorization.data(), scheme.data(), scheme.size()) != 0)
+    return {};
+  return authorization.substr(
+      std::min(authorization.find_first_not_of(' ', scheme.size()), authorization.size()));
 }
 
 // Digits without a prefix are kept, because many entity ids are hashes.
@@ -231,13 +245,9 @@ std::shared_ptr<const Caller> TokenFile::expired_caller(std::chrono::steady_cloc
 
 // The lookup's timing depends only on the token's hash, which tells an attacker nothing about a valid token.
 std::shared_ptr<const Caller> TokenFile::identify(std::string_view authorization) const {
-  constexpr std::string_view scheme = "bearer ";
-  if (authorization.size() <= scheme.size() ||
-      ::strncasecmp(authorization.data(), scheme.data(), scheme.size()) != 0)
-    return nullptr;
-  authorization.remove_prefix(
-      std::min(authorization.find_first_not_of(' ', scheme.size()), authorization.size()));
-  const std::string hash = token_hash(authorization);
+  const std::string_view token = bearer_token(authorization);
+  if (token.empty()) return nullptr;
+  const std::string hash = token_hash(token);
   const std::lock_guard lock(mutex_);
   const auto found = by_hash_.find(hash);
   return found == by_hash_.end() ? nullptr : found->second;

@@ -40,6 +40,12 @@ Result<std::string> add_token(const std::filesystem::path& path, const Caller& c
 // `not_found` if the name has no token.
 Result<std::size_t> remove_tokens(const std::filesystem::path& path, std::string_view name, std::size_t keep);
 
+// These return a new random token, and whether a text has the form of one.
+std::string generate_token();
+bool is_generated_token(std::string_view text);
+// Returns the token in an Authorization header (RFC 6750), which is empty for any other scheme.
+std::string_view bearer_token(std::string_view authorization);
+
 // Replaces whatever looks like a token, or like a large part of one, with `shoal_***`.
 std::string mask_tokens(std::string text);
 

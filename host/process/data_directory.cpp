@@ -94,6 +94,10 @@ fs::path seek_file(const config::Config& config, const std::string& source) {
   return config.node.data_dir / ("seek-" + source);
 }
 
+fs::path local_token_file(const config::Config& config, const std::string& port) {
+  return config.node.data_dir / (port + ".token");
+}
+
 fs::path module_cache_directory(const config::Config& config) { return config.node.data_dir / "cache"; }
 
 fs::path module_copies_directory(const config::Config& config) { return config.node.data_dir / "modules"; }
@@ -174,12 +178,6 @@ std::vector<std::string> permission_warnings(const config::Config& config) {
   for (const fs::path& file : {config.ingress.certificate_file, config.ingress.key_file}) {
     if (const auto checked = check_not_world_writable(file); !checked)
       warnings.push_back(checked.error().message);
-  }
-  if (config.node.management_auth == "token" && config.cluster.is_on() && config.cluster.key_file.empty()) {
-    warnings.emplace_back(
-        "the management port requires tokens, but the cluster has no keys, so any local user can join a host "
-        "to "
-        "it and administer it: set cluster.key_file and cluster.allow_list");
   }
   return warnings;
 }

@@ -28,6 +28,8 @@ std::filesystem::path crashed_modules_file(const config::Config& config);
 std::filesystem::path paused_sources_file(const config::Config& config);
 // Holds the targets of a paused source's seek.
 std::filesystem::path seek_file(const config::Config& config, const std::string& source);
+// Holds the local token of an HTTP port, "management" or "ingress".
+std::filesystem::path local_token_file(const config::Config& config, const std::string& port);
 // Has a folder for each module, for what that module can fetch or compute again.
 std::filesystem::path module_cache_directory(const config::Config& config);
 
@@ -43,8 +45,7 @@ Result<void> check_directories(const config::Config& config);
 // each file, this also covers the files of libraries such as RocksDB.
 void create_private_files();
 
-// Returns a warning for each configured directory, TLS file or cluster port that is open to other local
-// users.
+// Returns a warning for each configured directory or TLS file that is open to other local users.
 std::vector<std::string> permission_warnings(const config::Config& config);
 
 class DataDirectory {

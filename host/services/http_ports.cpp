@@ -8,6 +8,8 @@
 
 #include "host/config/cluster_values.hpp"
 #include "host/http/listener.hpp"
+#include "host/http/local_users.hpp"
+#include "host/process/data_directory.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/problems.hpp"
 #include "host/process/process_status.hpp"
@@ -62,6 +64,11 @@ Result<void> HttpPorts::read_credentials() {
     problems.add(tokens);
     if (tokens) tokens_ = tokens.value();
   }
+  if (!config_.node.management_group.empty()) {
+    const Result<std::uint32_t> group = management::find_group(config_.node.management_group);
+    problems.add(group);
+    if (group) group_ = group.value();
+  }
   if (ingress.is_on() && ingress.tls) {
     const auto certificate =
         management::ServerCertificate::open({ingress.certificate_file, ingress.key_file});
@@ -86,6 +93,8 @@ management::ServerOptions HttpPorts::ingress_options(std::uint64_t memory_limit_
   options.is_ingress = true;
   options.threads = config_.ingress.threads;
   options.tokens = tokens_;
+  options.group = group_;
+  options.local_token_file = process::local_token_file(config_, "ingress");
   options.certificate = certificate_;
   // The other steps of the shutdown need most of the grace period.
   options.stop_grace = std::chrono::milliseconds(config_.node.shutdown_grace_ms) / 3;
@@ -117,10 +126,12 @@ Result<void> HttpPorts::start(const management::RouteTable& routes, const engine
     SHOAL_TRY(server, management::Server::start(std::move(options), routes));
     ingress_.emplace(std::move(server));
     spdlog::info("the ingress listens on {}://{}{}", certificate_ ? "https" : "http",
-                 ingress_->status().address, tokens_ ? "" : ", and needs no token");
+                 ingress_->status().address, tokens_ ? "" : ", for the same users as the management port");
   }
   management::ServerOptions options = common_server_options(memory_limit_bytes);
   options.port = config_.node.management_port;
+  options.group = group_;
+  options.local_token_file = process::local_token_file(config_, "management");
   options.connections_max =
       std::min(options.connections_max, process::read_process_status().max_fds / management_files_share);
   (config_.node.management_auth == "token" ? options.tokens : options.optional_tokens) = tokens_;

@@ -26,7 +26,7 @@ class HttpPorts {
   // `config` must outlive this object.
   explicit HttpPorts(const config::Config& config) : config_(config) {}
 
-  // Fails with `bad_config` if the tokens or the certificate are unusable.
+  // Fails with `bad_config` if the tokens, the certificate or the group are unusable.
   Result<void> read_credentials();
   // Checks that both ports could be bound now.
   Result<void> check_addresses() const;
@@ -62,6 +62,7 @@ class HttpPorts {
   const config::Config& config_;
   std::shared_ptr<management::TokenFile> tokens_;
   std::shared_ptr<management::ServerCertificate> certificate_;
+  std::optional<std::uint32_t> group_;
   Clock::time_point refresh_due_{};
   mutable std::mutex mutex_;  // guards changes of `issues_` and `ingress_`, and other threads' reads
   Issues issues_;

@@ -13,12 +13,15 @@ import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "ingress"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "demo"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "security"))
 
 import made_up_cluster  # noqa: E402
 from browser import Browser, axe_script, check_browser  # noqa: E402
 from flights_cluster import FlightsCluster  # noqa: E402
 from ingress_host import Credentials, Ingress  # noqa: E402
+from other_users import NOBODY, forwarder, needs_root  # noqa: E402
 from requirements import main_guard  # noqa: E402
+from shoal_host import Host  # noqa: E402
 from terminal import Terminal  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
@@ -146,6 +149,14 @@ class Dashboard(unittest.TestCase):
         browser.find("header button").click()
         browser.wait_for("Sign in")
         sign_in(tokens["reader"], '"flights"')
+
+    @needs_root
+    def test_another_user_is_told_how_to_get_in(self):
+        host = self.enterContext(Host({})).start_ready()
+        port = self.enterContext(forwarder(NOBODY, host.port))
+        file = host.folder / "data/management.token"
+        self.browser.open(f"http://127.0.0.1:{port}/ui/", "node.management_group", f"use the token in {file}")
+        self.sign_in(file.read_text(encoding="ascii").strip(), "Served by test")
 
     def test_a_live_entity_and_its_dead_letters(self):
         credentials = self.enterContext(Credentials())

@@ -17,7 +17,7 @@ from waiting import wait_until  # noqa: E402
 
 # Any file or folder that is not listed here must make the host refuse to start.
 WARNED = {"crashes", "crashed-modules"}
-REBUILT = {"modules", "state-store"}  # caches, which the host may repair silently
+REBUILT = {"modules", "state-store", "management.token"}  # the host may replace these silently
 SKIPPED = {"journal"}  # damage affects single shards: see test_missing_data.py
 
 

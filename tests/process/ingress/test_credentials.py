@@ -65,14 +65,14 @@ class Start(Case):
         self.expect_refusal("both use port 18558", node={"management_port": 18558}, bind="0.0.0.0:18558")
 
     def test_other_ways_in_for_local_users_get_warnings(self):
-        tables = {"ingress": Ingress(self.credentials).table, "cluster": {"bind": "127.0.0.1:18559"}}
+        tables = {"ingress": Ingress(self.credentials).table}
         with Host(tables, management_auth="token") as host:
             config = host.folder / "shoal.toml"
             for file in (config, self.credentials.key_file):
                 file.chmod(0o666)
             line = [SHOAL, "check-config", "--config", str(config)]
             text = subprocess.run(line, capture_output=True, text=True, timeout=60, check=False).stderr
-        for words in (f"o-w {config}", f"o-w {self.credentials.key_file}", "the cluster has no keys"):
+        for words in (f"o-w {config}", f"o-w {self.credentials.key_file}"):
             self.assertIn(words, text)
 
     def test_a_token_that_cannot_be_printed_is_an_error(self):

@@ -1,6 +1,6 @@
 # A host is safe by default, and the client commands protect their token.
 math(EXPR timeout "240 * ${SHOAL_TEST_TIME}")
-set(subjects files remote_commands)
+set(subjects files local_users loopback_key remote_commands)
 if(NOT SHOAL_SANITIZER)  # it starts shoal many times
   list(APPEND subjects advice)
 endif()

@@ -34,7 +34,7 @@ void add_probe(RouteTable& routes, const std::function<std::vector<Check>()>& ch
     if (!may_see_reasons(call)) {
       return failures.empty()
                  ? answer(text_response(200, "ok"))
-                 : call.refuse(error(ErrorCode::unavailable, "a check has failed: see /healthz"));
+                 : call.refuse(error(ErrorCode::unavailable, "a check has failed: see 'shoal status'"));
     }
     if (failures.empty()) return answer(text_response(200, probe.is_verbose ? lines : "ok"));
     if (probe.is_verbose) return answer(text_response(503, lines));
