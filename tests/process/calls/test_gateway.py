@@ -54,6 +54,18 @@ class Gateway(TallyCase):
             self.assertEqual(total, self.call("look", entity).body["changes"], f"{entity}; {shards}")
         self.wait_annotate(200)
 
+    def test_a_tell_is_answered_after_its_home_has_committed_it(self):
+        def tell(entity, amount):
+            request = {"message": "add", "body": {"by": amount}, "timeout_ms": 60_000}
+            return self.gateway.request("POST", f"/v1/entities/tally/{entity}/tell", request)[0]
+
+        self.start_cluster()
+        self.wait_annotate(404)
+        self.assertEqual(500, tell("failing", -1))
+        self.assertEqual({202}, {tell(entity, 1) for entity in IDS})
+        self.shards.kill(self.shards.homes[0])
+        self.assertEqual({1}, {self.call("look", entity).body["changes"] for entity in IDS})
+
     def test_a_home_can_join_a_gateway_that_has_started_without_the_module(self):
         tables = self.tables("1", "none")
         tables["modules"][0] |= {"path": "tally.so", "role": "home"}
