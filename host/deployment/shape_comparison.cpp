@@ -43,16 +43,26 @@ const Shape::Member* member_named(const Shape& shape, const std::string& name) {
   return found == shape.members.end() ? nullptr : &*found;
 }
 
+// An enum that has gained SHOAL_ENUM still reads its numbers. In Python, the enumerators of a kind `enum`
+// have none.
+bool gains_names(const Shape& stored, const Shape& read) {
+  return stored.kind == "integer" && !stored.members.empty() && read.kind == "enum" &&
+         std::ranges::all_of(read.members, [](const Shape::Member& one) { return one.number.has_value(); });
+}
+
 bool reads_kind(const Shape& stored, const Shape& read) {
   using Kinds = std::pair<std::string_view, std::string_view>;
   constexpr Kinds widenings[] = {
       {"integer", "double"}, {"float", "double"}, {"enum", "string"}, {"array", "list"}};
-  return stored.kind == read.kind || std::ranges::count(widenings, Kinds(stored.kind, read.kind)) > 0;
+  return stored.kind == read.kind || gains_names(stored, read) ||
+         std::ranges::count(widenings, Kinds(stored.kind, read.kind)) > 0;
 }
 
-// Says how a stored number would come to mean something else, as a predicate.
+// Says how a stored number or list would come to mean something else, as a predicate.
 std::string changed_meaning(const Shape& stored, const Shape& read) {
   if (stored.unit && read.unit && stored.unit != read.unit) return "has another unit";
+  if (read.kind == "list" && read.max == 1 && stored.max > 1)
+    return fmt::format("changes from {} to set, which would lose its order and duplicates", stored.kind);
   for (const Shape::Member& member : stored.members) {
     const Shape::Member* same = member_named(read, member.name);
     // A stored catalog may repeat the enumerators of an `enum class : bool`. The first one counts.
@@ -84,8 +94,8 @@ class ShapeComparison {
     return std::ranges::equal(stored_.key, read_.key, [this](std::uint32_t from, std::uint32_t to) {
       const Shape& stored = stored_.shapes[from];
       const Shape& read = read_.shapes[to];
-      return stored.kind == read.kind && (!is_strict_ || keeps_range(stored, read)) &&
-             changed_meaning(stored, read).empty();
+      return (stored.kind == read.kind || gains_names(stored, read)) &&
+             (!is_strict_ || keeps_range(stored, read)) && changed_meaning(stored, read).empty();
     });
   }
 
@@ -120,8 +130,8 @@ class ShapeComparison {
       std::string problem = of_values(*(stored.*part), *(read.*part), path, unknown, depth + 1);
       if (!problem.empty()) return problem;
     }
-    if (stored.kind != read.kind) return "";
     if (stored.kind == "integer") return of_numbers(stored, read, path);
+    if (stored.kind != read.kind) return "";
     return of_members(stored, read, path, unknown, depth);
   }
 
@@ -135,10 +145,10 @@ class ShapeComparison {
   }
 
  private:
-  // Unlike one in C++, an enum in Python takes only its own numbers.
+  // Unlike a plain enum in C++, one with SHOAL_ENUM or in Python takes only its own numbers.
   std::string of_numbers(const Shape& stored, const Shape& read, const std::string& path) const {
     for (const Shape::Member& member : stored.members) {
-      if (is_strict_ && is_python_ && !read.members.empty() &&
+      if (is_strict_ && (is_python_ || read.kind == "enum") && !read.members.empty() &&
           std::ranges::count(read.members, member.number, &Shape::Member::number) == 0)
         return needs_version(fmt::format("{} lacks '{}'", path, member.name));
     }
@@ -198,7 +208,8 @@ class ShapeComparison {
   std::set<std::tuple<std::uint32_t, std::uint32_t, UnknownFields>> seen_;
 };
 
-// C++ need not declare its reminders. A type that cannot save its state is another kind of loss.
+// C++ cannot read an undeclared payload, but may ignore it. A type that cannot save its state is another kind
+// of loss.
 std::string absence(const StoredValue& stored, const TypeShapes& reader, Reader history) {
   if (stored.role == Role::event) {
     return fmt::format(

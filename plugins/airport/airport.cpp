@@ -18,8 +18,6 @@ struct Delay {
 struct Get {};
 
 struct Alert {
-  SHOAL_FIELDS(Alert)
-
   void on(shoal::Context& ctx, const Delay& delay) const {
     ctx.tell({"airport", delay.dest}, "delay", delay, {.codec = &shoal::json});
   }

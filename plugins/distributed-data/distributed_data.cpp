@@ -42,9 +42,7 @@ struct Backlog {
 };
 
 // The message with which a host that stops waits for the updates so far.
-struct Drain {
-  SHOAL_FIELDS(Drain)
-};
+struct Drain {};
 
 // Whether a value can still be decoded inside a delta or a state: codecs accept 32 levels of nesting.
 bool is_shallow(const Any& value) {

@@ -72,8 +72,6 @@ struct Location {
 
 // Runs on every host, in a thread pool. After an exception, the host reports it and tries again.
 struct Loader {
-  SHOAL_FIELDS(Loader)
-
   static void on(shoal::Context& ctx, const shoal::Change& change) {
     auto& models = ctx.shared<Models>();
     const auto* location = ctx.read<Location>(change.type, "current");

@@ -47,12 +47,10 @@ struct FullBid {
 };
 
 struct PassThrough {
-  SHOAL_FIELDS(PassThrough)
   void on(shoal::Context& ctx, const FullBid& bid) const { ctx.emit("q0", std::nullopt, bid); }
 };
 
 struct Conversion {
-  SHOAL_FIELDS(Conversion)
   void on(shoal::Context& ctx, FullBid bid) const {
     constexpr double euros_per_dollar = 0.908;
     bid.price *= euros_per_dollar;
@@ -61,7 +59,6 @@ struct Conversion {
 };
 
 struct Selection {
-  SHOAL_FIELDS(Selection)
   void on(shoal::Context& ctx, const Bid& bid) const {
     if (bid.auction % 123 == 0) ctx.emit("q2", std::nullopt, bid);
   }
@@ -234,7 +231,6 @@ struct NewSeller {
 struct Activity {};
 
 struct ByBidder {
-  SHOAL_FIELDS(ByBidder)
   void on(shoal::Context& ctx, const Bid& bid) const {
     ctx.tell({"q11-bidder", std::to_string(bid.bidder)}, "activity", Activity{});
   }

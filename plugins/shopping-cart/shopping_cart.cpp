@@ -39,7 +39,7 @@ struct Cart {
   bool closed = false;
   SHOAL_FIELDS(Cart, items, closed)
 
-  void on(shoal::Context& ctx, const Adjust& adjust) {
+  void on(shoal::Context& ctx, const Adjust& adjust) const {
     if (closed) return ctx.reply_error("the cart is checked out");
     const auto found = items.find(adjust.item);
     const std::int64_t held = found == items.end() ? 0 : found->second;

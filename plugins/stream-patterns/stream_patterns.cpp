@@ -13,8 +13,6 @@
 namespace {
 
 struct Copy {
-  SHOAL_FIELDS(Copy)
-
   void on(shoal::Context& ctx, const shoal::Raw& value) const { ctx.emit("out", ctx.record()->key(), value); }
 };
 
@@ -35,8 +33,6 @@ struct Seen {
 };
 
 struct Deduplicate {
-  SHOAL_FIELDS(Deduplicate)
-
   void on(shoal::Context& ctx, const shoal::Raw& id) const {
     ctx.ask({"seen", id.data}, "see", See{}, {.timeout = std::chrono::minutes{1}, .parallelism = 64});
   }
@@ -77,11 +73,9 @@ class Listener {
 
 }  // namespace
 
-SHOAL_MODULE("stream-patterns", "1.0.0", shoal::shared<Listener>(),
-             shoal::entity<Copy>("copy").on<shoal::Raw, void>("text", shoal::raw).state(shoal::json),
-             shoal::entity<Split>("split").on<shoal::Raw, void>("text", shoal::raw),
-             shoal::entity<Deduplicate>("deduplicate")
-                 .on<shoal::Raw, void>("text", shoal::raw)
-                 .sends(shoal::json)
-                 .state(shoal::json),
-             shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))
+SHOAL_MODULE(
+    "stream-patterns", "1.0.0", shoal::shared<Listener>(),
+    shoal::entity<Copy>("copy").on<shoal::Raw, void>("text", shoal::raw),
+    shoal::entity<Split>("split").on<shoal::Raw, void>("text", shoal::raw),
+    shoal::entity<Deduplicate>("deduplicate").on<shoal::Raw, void>("text", shoal::raw).sends(shoal::json),
+    shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))

@@ -93,4 +93,5 @@ SHOAL_MODULE("shelf", "1.0.0",
                  .on<Hold>("hold", shoal::json)
                  .on<Text>("note", shoal::json)
                  .on<Open>("open", shoal::json)
-                 .on<Show>("show", shoal::json))
+                 .on<Show>("show", shoal::json)
+                 .reminder<Text>(1))

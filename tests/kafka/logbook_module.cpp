@@ -53,7 +53,7 @@ struct Logbook {
     return shoal::Admission::accept();
   }
 
-  void on(shoal::Context& ctx, const Flight& flight) {
+  void on(shoal::Context& ctx, const Flight& flight) const {
     if (!flight.dep_time) return ctx.persist(Cancelled{});
     ctx.persist(Flown{flight.distance, flight.dest, flight.arr_delay});
     if (flight.arr_delay.value_or(0) >= 180)

@@ -92,6 +92,18 @@ class Enumerators(shoal.Entity, name="enumerators"):
         return add_to(self, add.amount)
 
 
+Amounts = set if RELEASE == 2 else list
+
+
+class ListToSet(shoal.Entity, name="list_to_set"):
+    amounts: Amounts[int] = shoal.field(default_factory=Amounts)
+
+    @shoal.handler
+    def add(self, ctx, add: Add) -> int:
+        self.amounts = Amounts([*self.amounts, add.amount])
+        return sum(self.amounts)
+
+
 @dataclass
 class Entry:
     balance: int = 0

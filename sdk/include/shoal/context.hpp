@@ -28,6 +28,7 @@
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/declared_reminder.hpp"
 #include "shoal/detail/declared_reply.hpp"
+#include "shoal/detail/state_guard.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/errors.hpp"
 #include "shoal/host.hpp"
@@ -49,9 +50,9 @@ struct MessageOfTurn;
 class Context {
  public:
   // Only the SDK constructs contexts.
-  // Requires: both arguments outlive this object.
-  Context(const shoal_turn& turn, const detail::TypeInfo& type)
-      : turn_(turn), type_(type), random_(turn.random), reply_codec_(type.codec) {}
+  // Requires: the arguments outlive this object.
+  Context(const shoal_turn& turn, const detail::TypeInfo& type, detail::StateGuard* guard = nullptr)
+      : turn_(turn), type_(type), guard_(guard), random_(turn.random), reply_codec_(type.codec) {}
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
@@ -281,7 +282,8 @@ class Context {
   }
 
   // Schedules a call to `on_timer`. The name is 1 to 255 bytes long, and replaces any timer with the same
-  // name. A timer is lost when the entity leaves memory; use a reminder if it must survive that.
+  // name. A durable entity stores a one-shot timer with its turn, unless its constructor sets it. Any other
+  // timer is cancelled when the entity leaves memory.
   template <class Payload = NoPayload>
   void set_timer(std::string_view name, const TimerSchedule& schedule, const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_timer, "set_timer", "on_timer");
@@ -325,7 +327,9 @@ class Context {
     for (std::uint32_t index = 0; index < type_.events.size(); ++index) {
       const detail::EventEntry& entry = type_.events[index];
       if (entry.tag != &detail::type_tag<Event>) continue;
+      if (guard_ != nullptr) guard_->check();
       const shoal_status status = turn_.effects->persist(&turn_, index, body(event, *entry.codec));
+      if (guard_ != nullptr) guard_->accept();
       require_durability(status, "persist", entry.name, R"("events")");
       return;
     }
@@ -336,7 +340,7 @@ class Context {
   // Schedules a call to `on_reminder`, for durable types only. A reminder survives passivation, `stop` and
   // host restarts. It fires at least once, because a crash may undo its turn. It replaces any reminder with
   // the same name. A reminder that the constructor sets is set again on every activation, including one
-  // caused by that reminder, so it repeats. Declare a payload with `.reminder<Payload>(id)`.
+  // caused by that reminder, so it repeats. A payload must be declared with `.reminder<Payload>(id)`.
   template <class Payload = NoPayload>
   void set_reminder(std::string_view name, const ReminderSchedule& schedule, const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_reminder, "set_reminder", "on_reminder");
@@ -391,7 +395,10 @@ class Context {
   // Ends a durable entity after this turn, and deletes its state, events, rows, reminders and alarm, even
   // those of this turn. The turn's replies, messages and records are still sent, and `on_stop` is not called.
   // The next message creates a new entity. Throws EffectError if the type is not durable.
-  void erase() { require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")"); }
+  void erase() {
+    require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")");
+    if (guard_ != nullptr) guard_->dismiss();
+  }
 
  private:
   friend struct detail::MessageOfTurn;
@@ -534,6 +541,7 @@ class Context {
 
   const shoal_turn& turn_;
   const detail::TypeInfo& type_;
+  detail::StateGuard* guard_;  // null unless a handler could change an event-sourced state
   Random random_;
   const Codec* reply_codec_;                       // the codec of this turn's message
   const detail::MessageEntry* message_ = nullptr;  // this turn's message, if any

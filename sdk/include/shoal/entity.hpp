@@ -30,7 +30,8 @@
 //   void on_stop(shoal::Context&, shoal::StopReason);
 //       The entity's last turn before it leaves memory.
 //   void apply(const Event&);
-//       One overload for each event. Called by ctx.persist, and again when the log is replayed.
+//       One overload for each event. Called by ctx.persist, and again when the log is replayed. A turn that
+//       changes a saved member anywhere else fails. Const handlers are spared the cost of that check.
 //   void migrate(const OlderState&);
 //       One overload for each older version of the state.
 //   void revert(OlderState&) const;
@@ -72,6 +73,17 @@ struct Types {
 template <class Behaviour, class Message>
 concept Handles =
     requires(Behaviour& behaviour, Context& ctx, const Message& message) { behaviour.on(ctx, message); };
+
+template <class Behaviour, class Message>
+using MutatingHandler = decltype(std::declval<Behaviour&>().on(
+    std::declval<Context&>(), std::declval<const Message&>())) (Behaviour::*)(Context&, const Message&);
+
+// True if the type has a StateGuard, but `on` for this message cannot change the behaviour. The last test may
+// instantiate a template with a const behaviour, so it is made only where it matters.
+template <bool is_guarded, class Behaviour, class Message>
+concept HandlesAsConst = is_guarded && (!requires {
+                                           static_cast<MutatingHandler<Behaviour, Message>>(&Behaviour::on);
+                                         }) && Handles<const Behaviour, Message>;
 
 template <class Behaviour, class Message>
 using Returned = std::remove_cvref_t<decltype(std::declval<Behaviour&>().on(std::declval<Context&>(),
@@ -295,8 +307,7 @@ struct Entity {
 
   // Declares that the reminders which are set with `shoal::then(id, payload)` have this type of payload, so
   // that hosts notice if it changes. To change it, use a new id, and keep declaring and handling the old one.
-  // Once a type declares any payload, `set_reminder` and `as` throw std::logic_error for one that is
-  // undeclared or has another type.
+  // `set_reminder` and `as` throw std::logic_error for a payload that is undeclared or has another type.
   template <class Payload>
   consteval auto reminder(std::uint32_t id) const {
     static_assert(detail::OnReminder<Behaviour>, "the behaviour has no function on_reminder");

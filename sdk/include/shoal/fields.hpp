@@ -23,6 +23,9 @@
 //   enum class Phase { boarding, in_flight };
 //   SHOAL_ENUM(Phase, boarding, (in_flight, "in-flight"))
 //
+// SHOAL_ENUM_NUMBERS(Status, ok, not_found) lists the enumerators too, but keeps the numeric encoding. A
+// stored enum needs one of the two if it has no enumerators, or large ones (sdk/turns.md).
+//
 // Three more macros can accompany SHOAL_FIELDS:
 //
 //   struct Account {
@@ -38,7 +41,7 @@
 // - SHOAL_DEFAULTED lists members that may be missing from the input, and then keep their initial values. Any
 //   other missing field is an error, unless it is a std::optional.
 // - SHOAL_TRANSIENT lists members that are deliberately not saved. If a member of a state or an event is in
-//   neither list, the testkit fails and a host logs a warning (sdk/turns.md has the limits of this check).
+//   neither list, the testkit fails, and a host refuses a durable type (sdk/turns.md has the limits of this).
 // - SHOAL_REMOVED lists former fields, which are dropped when a saved state or an event is read. Other
 //   unknown fields in stored data are never dropped silently (sdk/durability.md).
 
@@ -54,6 +57,8 @@
 #include "shoal/detail/for_each.hpp"
 
 namespace shoal {
+
+class Context;
 
 // A field's encoded name and its pointer to member.
 template <class Struct, class Member>
@@ -117,9 +122,10 @@ constexpr std::string_view unquoted(std::string_view name) {
   return name.starts_with('"') ? name.substr(1, name.size() - 2) : name;
 }
 
-// A struct without data members, such as a query without parameters.
+// A struct without data members, such as a query without parameters, or a behaviour without state.
 template <class T>
-concept Empty = std::is_class_v<T> && std::is_empty_v<T> && std::is_aggregate_v<T>;
+concept Empty = std::is_class_v<T> && std::is_empty_v<T> &&
+                (std::is_aggregate_v<T> || std::is_constructible_v<T, Context&>);
 
 }  // namespace detail
 
@@ -288,11 +294,16 @@ constexpr bool has_removed_field() {
     return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_TRANSIENT, Struct, __VA_ARGS__)}; \
   }
 
-// The namespace makes the macro a compile error inside a class, where lookup would not find the function.
+// The namespace makes these macros a compile error inside a class, where lookup would not find the function.
 #define SHOAL_ENUM(Enum, ...)                                                               \
   namespace shoal_enum_belongs_at_namespace_scope {}                                        \
   [[maybe_unused]] constexpr auto shoal_enumerators(::shoal::FieldsOf<Enum>) {              \
     return ::std::array{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_ENUMERATOR, Enum, __VA_ARGS__)}; \
+  }
+#define SHOAL_ENUM_NUMBERS(Enum, ...)                                                       \
+  namespace shoal_enum_belongs_at_namespace_scope {}                                        \
+  [[maybe_unused]] constexpr auto shoal_numbers(::shoal::FieldsOf<Enum>) {                  \
+    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_ENUMERATOR, Enum, __VA_ARGS__)}; \
   }
 
 #define SHOAL_DETAIL_FIELD(Struct, item) \

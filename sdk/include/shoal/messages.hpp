@@ -154,7 +154,7 @@ Then<Payload> then(std::uint32_t id, const Payload& payload) {
 class Continuation {
  public:
   Continuation(const shoal_continuation& abi, const detail::TypeInfo& type,
-               std::span<const detail::ReminderEntry> declared = {})
+               std::optional<std::span<const detail::ReminderEntry>> declared = {})
       : abi_(abi), type_(type), declared_(declared) {}
 
   std::uint32_t id() const { return abi_.id; }
@@ -162,14 +162,14 @@ class Continuation {
   // Decodes the payload. Throws DecodeError if it does not match `Payload`.
   template <class Payload>
   Payload as() const {
-    detail::check_reminder(declared_, abi_.id, detail::reply_tag<Payload>());
+    if (declared_) detail::check_reminder(*declared_, abi_.id, detail::reply_tag<Payload>());
     return decode<Payload>(detail::codec_of_type(type_), detail::to_view(abi_.payload));
   }
 
  private:
   const shoal_continuation& abi_;
   const detail::TypeInfo& type_;
-  std::span<const detail::ReminderEntry> declared_;  // empty unless this belongs to a reminder
+  std::optional<std::span<const detail::ReminderEntry>> declared_;  // set if this belongs to a reminder
 };
 
 // The outcome of an ask: a reply or an error. Valid only during the turn.

@@ -190,31 +190,10 @@ struct SchemaFactory {
 
 template <const auto& definition>
 struct StoredShapeFactory {
-  template <std::size_t index>
-  static void add(StoredShapeSink& shapes) {
-    using Functions = EntityFunctions<definition, index>;
-    using Entity = typename Functions::Entity;
-    using Behaviour = typename Entity::Behaviour;
-    constexpr const Entity& entity = Functions::entity;
-    if constexpr (Functions::has_state) {
-      shapes.add({entity.name,
-                  "",
-                  "version " + std::to_string(Functions::state_version),
-                  {},
-                  &shape_of<Behaviour>()});
-      add_revertible<Behaviour>({entity.name, "state", "", Functions::state_codec->name},
-                                typename Entity::OlderStates{}, shapes);
-    }
-    add_events(entity.name, entity.events.data(), typename Entity::Events{}, shapes);
-    for (const ReminderEntry& reminder : entity.reminders) {
-      shapes.add_versions({entity.name, "reminder", std::to_string(reminder.id), Functions::send_codec->name},
-                          {reminder.payload});
-    }
-    if constexpr (collection_count<Behaviour>() > 0) RowFunctions<Behaviour>::add_shapes(entity.name, shapes);
-  }
-
   static void add_all(StoredShapeSink& shapes) {
-    [&]<std::size_t... index>(std::index_sequence<index...>) { (add<index>(shapes), ...); }
+    [&]<std::size_t... index>(std::index_sequence<index...>) {
+      (add_type_shapes<EntityFunctions<definition, index>>(shapes), ...);
+    }
     (std::make_index_sequence<EntityFactory<definition>::types.size()>{});
   }
 

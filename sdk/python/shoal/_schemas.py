@@ -154,7 +154,8 @@ class ShapeTable:
                 element = self.index(options[0]) if len(options) == 1 else self.add(shape)
                 return {"kind": "optional", "element": element}
             case inspect.CollectionType():
-                return {"kind": "list", "element": self.index(info.item_type)}
+                repeats = 1 if isinstance(info, inspect.SetType | inspect.FrozenSetType) else 2**64 - 1
+                return {"kind": "list", "max": repeats, "element": self.index(info.item_type)}
             case inspect.DictType():
                 key, element = self.index(info.key_type), self.index(info.value_type)
                 return {"kind": "dictionary", "key": key, "element": element}

@@ -101,12 +101,12 @@ struct Clerk {
   }
 };
 
-// Its message "count" changes the state without an event.
+// Its message "count" changes the state without an event, and hides that from the SDK.
 struct Ledger {
-  std::int64_t count = 0;
+  mutable std::int64_t count = 0;
   SHOAL_FIELDS(Ledger, count)
 
-  std::int64_t on(shoal::Context&, const Count&) { return ++count; }
+  std::int64_t on(shoal::Context&, const Count&) const { return ++count; }
   std::int64_t on(shoal::Context& ctx, const Delivery& delivery) {
     ctx.persist(delivery);
     return count;

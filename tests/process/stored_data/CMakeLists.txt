@@ -4,5 +4,7 @@ foreach(release 1 2 3)
   target_compile_definitions(changes_${release} PRIVATE RELEASE=${release})
   list(APPEND environment SHOAL_CHANGES_${release}_MODULE=$<TARGET_FILE:changes_${release}>)
 endforeach()
-shoal_process_tests(stored_data SUBJECTS ways_in TIMEOUT 600
+shoal_add_module(storage_faults SOURCES faults_module.cpp LINKS shoal::json)
+list(APPEND environment SHOAL_FAULTS_MODULE=$<TARGET_FILE:storage_faults>)
+shoal_process_tests(stored_data SUBJECTS faults ways_in TIMEOUT 600
   ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> ${environment})

@@ -4,7 +4,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <numeric>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -86,6 +88,15 @@ struct Signed {
   Sign sign = plus;
   SHOAL_FIELDS(Signed, balance, sign)
   std::int64_t on(Context&, const Add& add) { return (balance += add.amount) * (sign == plus ? 1 : -1); }
+};
+
+struct Collected {
+  ByRelease<std::vector<std::int64_t>, std::set<std::int64_t>, std::vector<std::int64_t>> amounts;
+  SHOAL_FIELDS(Collected, amounts)
+  std::int64_t on(Context&, const Add& add) {
+    amounts.insert(amounts.end(), add.amount);
+    return std::accumulate(amounts.begin(), amounts.end(), std::int64_t{0});
+  }
 };
 
 struct Entry {
@@ -207,6 +218,6 @@ SHOAL_MODULE("changes", "1.0.0", type<Renamed>("renamed_field"), type<Extended>(
              type<Timed>("unit"), type<Signed>("enumerators"), type<Listed>("element_field"),
              type<Keyed>("key_type"), type<RenamedRow>("row_field"), type<Retyped>("row_type"),
              type<Relabelled>("collection_name"), type<Queued>("collection_kind"),
-             type<ExtendedRow>("new_row_field"),
+             type<ExtendedRow>("new_row_field"), type<Collected>("list_to_set"),
              type<Reminded>("reminder_payload").reminder<Payload>(reminder_id),
              type<Sourced>("event_field").event<Renamed>("added", shoal::json))

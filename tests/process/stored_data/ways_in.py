@@ -26,6 +26,7 @@ ORIGINAL, CARELESS, CAREFUL = 1, 2, 3
 CHANGES = {
     *("renamed_field", "new_field", "field_type", "enumerators", "element_field", "reminder_payload"),
     *("key_type", "row_field", "row_type", "collection_name", "collection_kind", "new_row_field"),
+    "list_to_set",
 }
 EVENTS = {"event_field"}  # a replacement converts them, so it needs no consent
 IDS = ("a", "b", "c")

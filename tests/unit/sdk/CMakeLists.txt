@@ -2,7 +2,8 @@
 shoal_test(sdk_codec_test LABEL unit
            SOURCES any_test.cpp decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
                    json_limits_test.cpp json_oracle_test.cpp msgpack_test.cpp standard_types_test.cpp
-                   msgpack_foreign_test.cpp short_cuts_test.cpp wide_struct_test.cpp allocations.cpp
+                   msgpack_foreign_test.cpp short_cuts_test.cpp storage_fault_test.cpp wide_struct_test.cpp
+                   allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
 shoal_test(sdk_base_test LABEL unit SOURCES base/numbers_test.cpp LINKS shoal_base)
 shoal_test(sdk_context_test LABEL unit
@@ -11,7 +12,8 @@ shoal_test(sdk_context_test LABEL unit
            LINKS shoal::testkit shoal::json)
 # Its operators new and delete must not be seen where they are used.
 set_source_files_properties(allocations.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-shoal_test(sdk_state_test LABEL unit SOURCES state_test.cpp LINKS shoal::testkit shoal::json shoal::msgpack)
+shoal_test(sdk_state_test LABEL unit SOURCES state_test.cpp state_guard_test.cpp
+           LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_msgpack_define_test LABEL unit SOURCES msgpack_define_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_preserved_fields_test LABEL unit SOURCES preserved_fields_test.cpp

@@ -1,5 +1,5 @@
-// Goal: enums, sets, maps with number keys and renamed fields round-trip, and members that are not saved are
-// detected. Method: values go through both codecs; the detection is checked at compile time.
+// Goal: enums, sets, maps with number keys and renamed fields round-trip. Method: values go through both
+// codecs.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/json.hpp"
 #include "shoal/msgpack.hpp"
 
@@ -98,40 +97,5 @@ TEST(FieldTypes, StoredDataMayPredateTheNamesOfAnEnum) {
   EXPECT_EQ(order.times, sample().times);
   EXPECT_THROW(stored(R"({"phase":2})"), shoal::DecodeError);
 }
-
-struct Forgetful {
-  std::int32_t count = 0;
-  bool is_open = false;
-  bool forgotten = false;
-  SHOAL_FIELDS(Forgetful, count, is_open)
-};
-struct Outer {
-  std::map<int, std::vector<std::optional<Forgetful>>> nested;
-  SHOAL_FIELDS(Outer, nested)
-};
-struct Marked {
-  std::vector<Marked> children;
-  std::optional<std::string> cache;
-  char scratch[4] = {};
-  std::mutex mutex;
-  SHOAL_FIELDS(Marked, children)
-  SHOAL_TRANSIENT(Marked, cache, scratch, mutex)
-};
-struct Tag {};
-struct Derived : Tag, Stop {
-  SHOAL_FIELDS(Derived, gates)
-};
-struct Constructed {
-  explicit Constructed(int) {}
-  bool is_open = false;
-  std::string forgotten;
-  SHOAL_FIELDS(Constructed, is_open)
-};
-
-template <class T>
-constexpr std::string_view unlisted = shoal::detail::struct_with_unlisted_member<T>();
-static_assert(unlisted<Forgetful> == "Forgetful" && unlisted<Outer> == "Forgetful");
-static_assert(unlisted<Constructed> == "Constructed");
-static_assert(unlisted<Order>.empty() && unlisted<Marked>.empty() && unlisted<Derived>.empty());
 
 }  // namespace field_types_test

@@ -264,17 +264,9 @@ constexpr auto careless = shoal::detail::define_module(
     shoal::entity<Careless>("plain").on<shoal::Raw>("text", shoal::raw));
 const shoal_module& careless_module = shoal::detail::ModuleFunctions<careless>::table;
 
-TEST(Mistakes, AnUnlistedMemberFailsInTheTestkitAndWarnsInAHost) {
-  const auto names_the_fix =
-      testing::AllOf(HasSubstr("type 'saving': Careless"), HasSubstr("SHOAL_TRANSIENT"));
-  EXPECT_THAT(error_of([] { Kit("saving", {.module = &careless_module}); }), names_the_fix);
-
-  const FakeHost fake;
-  shoal_host abi = *fake.abi();
-  abi.version = "0.1.0";
-  shoal::detail::report_unlisted_member(shoal::Host(&abi), "saving", "Careless");
-  EXPECT_EQ(fake.lines().at(0).level, shoal::LogLevel::warning);
-  EXPECT_THAT(fake.lines().at(0).text, names_the_fix);
+TEST(Mistakes, AnUnlistedMemberFailsInTheTestkit) {
+  EXPECT_THAT(error_of([] { Kit("saving", {.module = &careless_module}); }),
+              testing::AllOf(HasSubstr("type 'saving': Careless"), HasSubstr("SHOAL_TRANSIENT(Careless, ")));
 }
 
 TEST(Mistakes, ARawTypeThatTellsAStructIsPointedToSends) {

@@ -63,7 +63,6 @@ struct Trip {
     ctx.reply(*this);
   }
   void on(shoal::Context&, const Redirect& redirect) { route.to = redirect.to; }
-  void apply(const Counted&) { ++count; }
   void migrate(const FirstTrip& first) { count = first.turns; }
   void revert(FirstTrip& first) const { first.turns = count; }
 };
@@ -175,12 +174,21 @@ TEST_F(PreservedFields, AreNotLostByRevert) {
   EXPECT_EQ(kit_.save_as("a", 1), R"({"turns":1})");
 }
 
+struct Tally {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Tally, count)
+
+  std::int64_t on(shoal::Context&, const Count&) const { return count; }
+  void apply(const Counted&) { ++count; }
+};
+
 TEST_F(PreservedFields, OfAnEventAreRefused) {
-  kit_.append_event("a", {"counted", 1, R"({"by":1})"});
-  EXPECT_THAT(kit_.ask("a", "count").reply.value().body, HasSubstr(R"("count":2)"));
-  kit_.append_event("b", {"counted", 1, R"({"bonus":1})"});
-  EXPECT_THROW(kit_.ask("b", "count"), shoal::testkit::Misuse);
-  EXPECT_THAT(error(), HasSubstr("field 'bonus'"));
+  shoal::testkit::Kit kit("tally");
+  kit.append_event("a", {"counted", 1, R"({"by":1})"});
+  EXPECT_EQ(kit.ask("a", "count").reply.value().body, "1");
+  kit.append_event("b", {"counted", 1, R"({"bonus":1})"});
+  EXPECT_THROW(kit.ask("b", "count"), shoal::testkit::Misuse);
+  EXPECT_THAT(kit.log().back().text, HasSubstr("field 'bonus'"));
 }
 
 TEST_F(PreservedFields, AreNotThoseThatWereRemovedOnPurpose) {
@@ -195,10 +203,11 @@ consteval auto trip(const char* name, const shoal::Codec& codec) {
   return shoal::entity<Trip>(name)
       .on<Count>("count", shoal::json)
       .on<Redirect>("redirect", shoal::json)
-      .event<Counted>("counted", shoal::json)
       .state<FirstTrip>(codec);
 }
 
 }  // namespace
 
-SHOAL_MODULE("trips", "1", trip("trip", shoal::json), trip("packed", shoal::msgpack))
+SHOAL_MODULE(
+    "trips", "1", trip("trip", shoal::json), trip("packed", shoal::msgpack),
+    shoal::entity<Tally>("tally").on<Count>("count", shoal::json).event<Counted>("counted", shoal::json))

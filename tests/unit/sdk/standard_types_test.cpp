@@ -15,7 +15,6 @@
 #include <utility>
 #include <variant>
 
-#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/json.hpp"
 #include "shoal/msgpack.hpp"
 
@@ -178,18 +177,6 @@ TEST(StandardTypes, TheEarliestAndLatestTimesRoundTrip) {
   expect_limits_round_trip<sys_days>();
 }
 
-struct Forgetful {
-  std::variant<int, std::string> saved;
-  std::array<int, 2> also_saved;
-  std::variant<int> forgotten;
-  SHOAL_FIELDS(Forgetful, saved, also_saved)
-};
-
-template <class T>
-constexpr std::string_view unlisted = shoal::detail::struct_with_unlisted_member<T>();
-static_assert(unlisted<Booking>.empty());
-static_assert(unlisted<std::deque<std::pair<int, std::array<std::variant<int, Forgetful>, 1>>>> ==
-              "Forgetful");
 static_assert(!shoal::detail::TimePoint<std::chrono::steady_clock::time_point>);
 
 }  // namespace standard_types_test

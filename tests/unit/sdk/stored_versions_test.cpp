@@ -124,6 +124,11 @@ struct Ledger {
   }
 };
 
+struct Undeclared {
+  void on(shoal::Context& ctx, const Remind& remind) const { Ledger().on(ctx, remind); }
+  void on_reminder(shoal::Context& ctx, const shoal::Reminder& due) const { Ledger().on_reminder(ctx, due); }
+};
+
 struct Release : Kit {
   explicit Release(std::string_view type) : Kit(type, {.time = shoal::testkit::TimeFrom::timestamp}) {}
   Release(std::string_view type, Kit& former) : Release(type) { rows("a") = former.rows("a"); }
@@ -232,6 +237,14 @@ TEST(DeclaredReminders, APayloadMustMatchItsDeclaration) {
   EXPECT_THAT(kit.advance(1ms).at(0).error, HasSubstr("not of the type that .reminder<Payload>(8) declares"));
 }
 
+TEST(DeclaredReminders, ATypeWithoutDeclarationsCanUseNoPayload) {
+  Kit kit("undeclared");
+  EXPECT_THAT(kit.tell("a", "remind", shoal::encode(shoal::json, Remind{7, "units"})).error,
+              HasSubstr("add .reminder<Payload>(7)"));
+  ASSERT_EQ(kit.tell("a", "remind", shoal::encode(shoal::json, Remind{7, ""})).error, "");
+  EXPECT_THAT(kit.advance(1ms).at(0).error, HasSubstr("add .reminder<Payload>(7)"));
+}
+
 struct Document {
   struct Value {
     std::string type, role, name, codec;
@@ -318,4 +331,5 @@ SHOAL_MODULE("stored-versions", "1.0.0", shop<Units>("first"), shop<Halves, Unit
                  .on<Remind>("remind", shoal::json)
                  .event<Halves, Units>("sold", shoal::json)
                  .state<Halves, Units>(shoal::msgpack)
-                 .reminder<Add>(8))
+                 .reminder<Add>(8),
+             shoal::entity<Undeclared>("undeclared").on<Remind>("remind", shoal::json))

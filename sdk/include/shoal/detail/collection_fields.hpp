@@ -5,14 +5,12 @@
 #include <tuple>
 #include <type_traits>
 
-#include "shoal/abi/entity.h"
 #include "shoal/fields.hpp"
 
 namespace shoal::detail {
 
 class Collection;
 class Operator;
-struct TypeInfo;
 
 // Counts the collections that derive from `Kind`.
 template <class T, class Kind = Collection>
@@ -40,6 +38,6 @@ struct RowFunctions;
 
 // Defined in detail/operator.hpp, which only modules with operators include.
 template <class Behaviour>
-void run_alarm_pass(Behaviour& behaviour, const shoal_turn& turn, const TypeInfo& type);
+void run_alarm_pass(Behaviour& behaviour, Context& ctx);
 
 }  // namespace shoal::detail

@@ -11,13 +11,13 @@
 
 namespace shoal::detail {
 
-// `tag` is null if there is no payload. A type without declarations may use any payload.
+// `tag` is null if there is no payload.
 inline void check_reminder(std::span<const ReminderEntry> declared, std::uint32_t id, const void* tag) {
   const void* expected = nullptr;
   for (const ReminderEntry& entry : declared) {
     if (entry.id == id) expected = entry.tag;
   }
-  if (declared.empty() || tag == expected) return;
+  if (tag == expected) return;
   const std::string declaration = ".reminder<Payload>(" + std::to_string(id) + ")";
   throw std::logic_error(expected == nullptr
                              ? "the reminder's payload is not declared: add " + declaration +

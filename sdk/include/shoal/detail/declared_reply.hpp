@@ -10,7 +10,6 @@
 
 #include "shoal/codec.hpp"
 #include "shoal/detail/type_info.hpp"
-#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/detail/value_kinds.hpp"
 
 namespace shoal::detail {

@@ -100,7 +100,7 @@ class Operator : public Collection {
 
  private:
   template <class Behaviour>
-  friend void run_alarm_pass(Behaviour& behaviour, const shoal_turn& turn, const TypeInfo& type);
+  friend void run_alarm_pass(Behaviour& behaviour, Context& ctx);
 
   static void begin(Context& ctx, AlarmPass& pass) { ctx.alarm_pass_ = &pass; }
 
@@ -119,14 +119,13 @@ inline constexpr bool is_collection<T> = true;
 
 // Calls `on_alarm`, and throws if that has skipped an operator with rows, which would then have no alarm.
 template <class Behaviour>
-void run_alarm_pass(Behaviour& behaviour, const shoal_turn& turn, const TypeInfo& type) {
+void run_alarm_pass(Behaviour& behaviour, Context& ctx) {
   std::array<AlarmPass::Member, collection_count<Behaviour, Operator>()> members;
   std::size_t count = 0;
   for_each_collection(behaviour, [&]<class T>([[maybe_unused]] const T& field) {
     if constexpr (std::derived_from<T, Operator>) members[count++].field = &field;
   });
   AlarmPass pass{members};
-  Context ctx(turn, type);
   Operator::begin(ctx, pass);
   behaviour.on_alarm(ctx);
   for (const auto& [field, has_run] : members) {

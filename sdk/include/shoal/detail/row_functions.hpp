@@ -23,13 +23,11 @@
 #include "shoal/detail/row_parser.hpp"
 #include "shoal/detail/row_values.hpp"
 #include "shoal/detail/stored_shape.hpp"
-#include "shoal/detail/unlisted_members.hpp"
 
 namespace shoal::detail {
 
 struct CollectionEntry {
   std::string_view name;
-  std::string_view unlisted;  // a struct in its values that has an unlisted member
   void (*write_value)(const RowView& row, Buffer& out) = nullptr;
   void (*parse_key)(std::string_view json, Buffer& out) = nullptr;
   void (*parse_value)(std::string_view json, const RowAccess& row, Buffer& out) = nullptr;
@@ -63,14 +61,8 @@ CollectionEntry entry_of(const T& collection, Types<Older...>) {
   using Value = typename T::stored_type;
   using Key = typename T::stored_key;
   check_row_versions<Value, Older...>();
-  CollectionEntry entry{collection.name(),
-                        {},
-                        &write_row_value<Key, Value, Older...>,
-                        &parse_key<Key>,
-                        &parse_value<Value, Older...>,
-                        std::is_same_v<Key, DequePosition>};
-  if constexpr (!std::is_void_v<Value>) entry.unlisted = struct_with_unlisted_member<Value>();
-  return entry;
+  return {collection.name(), &write_row_value<Key, Value, Older...>, &parse_key<Key>,
+          &parse_value<Value, Older...>, std::is_same_v<Key, DequePosition>};
 }
 
 template <class T, class Visit>
@@ -114,8 +106,7 @@ inline void write_row_json(const shoal_row& abi, std::span<const CollectionEntry
   json.end_object();
 }
 
-inline void check_collections(const Host& host, std::string_view type,
-                              std::span<const CollectionEntry> collections) {
+inline void check_collections(std::string_view type, std::span<const CollectionEntry> collections) {
   for (std::size_t i = 0; i < collections.size(); ++i) {
     const std::string_view name = collections[i].name;
     const std::string subject = "type '" + std::string(type) + "': the collection name '" + std::string(name);
@@ -124,7 +115,6 @@ inline void check_collections(const Host& host, std::string_view type,
       if (collections[j].name == name)
         throw std::logic_error(subject + "' is used twice: rename one of them");
     }
-    report_unlisted_member(host, type, collections[i].unlisted);
   }
 }
 
@@ -154,7 +144,7 @@ struct RowFunctions {
                         [&](const auto& field) { add_stored_shape(type, field, shapes); });
   }
 
-  static void check(const Host& host, std::string_view type) { check_collections(host, type, collections()); }
+  static void check(std::string_view type) { check_collections(type, collections()); }
 
   static shoal_status describe_row(void* type, const shoal_row* row, const shoal_writer* writer) noexcept {
     try {

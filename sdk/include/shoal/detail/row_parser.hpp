@@ -14,6 +14,7 @@ namespace shoal::detail {
 
 // The key of a Deque's row.
 enum class DequePosition : std::int64_t {};
+SHOAL_ENUM_NUMBERS(DequePosition)
 
 // Returns a value of the type as which `write_key_json` shows the key.
 template <class Key>

@@ -6,9 +6,13 @@
 #include <cstdint>
 #include <initializer_list>
 #include <span>
+#include <stdexcept>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "shoal/detail/collection_fields.hpp"
+#include "shoal/detail/storage_fault.hpp"
 #include "shoal/detail/value_shape.hpp"
 #include "shoal/entity.hpp"
 
@@ -30,6 +34,7 @@ struct StoredValue {
   std::uint32_t version = 1;
   const Shape* shape = nullptr;
   bool is_written = true;
+  std::string fault{};  // why the current version is unsafe to store
 };
 
 // Shapes are passed one by one, because a container of them would slow down every module's compilation.
@@ -44,16 +49,28 @@ class StoredShapeSink {
                     std::uint32_t revert_count = 0) {
     const auto current = static_cast<std::uint32_t>(shapes.size());
     value.version = current;
+    if (value.fault.empty()) value.fault = storage_fault((*shapes.begin())());
     for (const ShapeOf shape : shapes) {
       value.shape = &shape();
       value.is_written = value.version + revert_count >= current;
       add_value(value);
+      value.fault.clear();
       --value.version;
     }
   }
 
  protected:
   ~StoredShapeSink() = default;
+};
+
+// Throws std::logic_error for the first value that has a fault.
+class FaultCheck final : public StoredShapeSink {
+ public:
+  void add(const StoredShape&) override {}
+  void add_value(const StoredValue& value) override {
+    if (!value.fault.empty())
+      throw std::logic_error("type '" + std::string(value.type) + "': " + value.fault);
+  }
 };
 
 // In a key, a time point is stored as its ticks.
@@ -94,8 +111,31 @@ void add_stored_shape(std::string_view type, const Collection& collection, Store
   std::vector<const Shape*> key;
   add_key_shapes(static_cast<const typename Collection::stored_key*>(nullptr), key);
   sink.add({type, collection.name(), collection.stored_kind(), key, &shape_of<Value>()});
-  add_revertible<Value>({type, "rows", collection.name(), "msgpack"}, typename Collection::older_types{},
-                        sink);
+  StoredValue rows{type, "rows", collection.name(), "msgpack"};
+  for (const Shape* part : key) {
+    if (rows.fault.empty()) rows.fault = storage_fault(*part);
+  }
+  add_revertible<Value>(rows, typename Collection::older_types{}, sink);
+}
+
+// Adds all that a type stores. `Functions` are its EntityFunctions.
+template <class Functions>
+void add_type_shapes(StoredShapeSink& shapes) {
+  using Entity = typename Functions::Entity;
+  using Behaviour = typename Entity::Behaviour;
+  constexpr const Entity& entity = Functions::entity;
+  if constexpr (Functions::has_state) {
+    shapes.add(
+        {entity.name, "", "version " + std::to_string(Functions::state_version), {}, &shape_of<Behaviour>()});
+    add_revertible<Behaviour>({entity.name, "state", "", Functions::state_codec->name},
+                              typename Entity::OlderStates{}, shapes);
+  }
+  add_events(entity.name, entity.events.data(), typename Entity::Events{}, shapes);
+  for (const ReminderEntry& reminder : entity.reminders) {
+    shapes.add_versions({entity.name, "reminder", std::to_string(reminder.id), Functions::send_codec->name},
+                        {reminder.payload});
+  }
+  if constexpr (collection_count<Behaviour>() > 0) RowFunctions<Behaviour>::add_shapes(entity.name, shapes);
 }
 
 }  // namespace shoal::detail

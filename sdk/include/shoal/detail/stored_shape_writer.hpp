@@ -70,6 +70,7 @@ class StoredShapeWriter final : public StoredShapeSink {
     put("codec", value.codec);
     put("value", index_of(*value.shape));
     put("writes", value.is_written);
+    if (!value.fault.empty()) put("fault", value.fault);
     json_.end_object();
   }
 
@@ -88,7 +89,6 @@ class StoredShapeWriter final : public StoredShapeSink {
     if (shape.element != nullptr) put("element", index_of(shape.element()));
     open_array("members");
     for (const ShapeMember& member : shape.members) {
-      if (member.shape == nullptr && member.name.empty()) continue;
       json_.begin_object(0);
       put("name", member.name);
       put("required", member.is_required);

@@ -14,6 +14,9 @@
 
 namespace shoal::detail {
 
+// The host version that the testkit reports.
+inline constexpr char testkit_version[] = "testkit";
+
 // The address of this variable identifies T without RTTI.
 template <class T>
 inline constexpr char type_tag = 0;

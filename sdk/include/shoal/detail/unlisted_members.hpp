@@ -1,26 +1,25 @@
 #pragma once
 // Finds structs with a data member that is in neither SHOAL_FIELDS nor SHOAL_TRANSIENT, and so is not saved.
 //
-// C++20 cannot enumerate members, so there are two indirect tests. An aggregate without base classes must not
+// C++20 cannot enumerate members, so the tests are indirect. An aggregate without base classes must not
 // accept more initializers than it has listed members. Any other class must not be larger than its listed
-// members plus padding, which misses a member that fits into that padding.
+// members plus padding, and must end with its last field. A host refuses what these tests find, so each one
+// is skipped where the layout could have another explanation. They assume the Itanium C++ ABI.
 
+#include <bit>
 #include <cstddef>
 #include <cstdlib>
-#include <string_view>
+#include <initializer_list>
 #include <tuple>
 #include <type_traits>
 #include <utility>
 
-#include "shoal/detail/value_kinds.hpp"
 #include "shoal/fields.hpp"
 
 namespace shoal::detail {
 
-// The host version that the testkit reports. There, an unlisted member is an error instead of a warning.
-inline constexpr char testkit_version[] = "testkit";
-
-// These convert to any member and to any base class of `Derived`. The conversions are never called.
+// These convert to any member, to any base class of `Derived`, and to the tag of any proper base class. The
+// conversions are never called.
 template <std::size_t>
 struct AnyMember {
   template <class T>
@@ -36,6 +35,14 @@ struct AnyBase {
     std::abort();
   }
 };
+template <class Derived>
+struct FieldsOfBase {
+  template <class T>
+    requires(std::is_base_of_v<T, Derived> && !std::is_same_v<T, Derived>)
+  operator FieldsOf<T>() const {
+    std::abort();
+  }
+};
 
 template <class T, std::size_t... index>
 constexpr bool accepts_initializers(std::index_sequence<index...>) {
@@ -48,55 +55,75 @@ inline constexpr std::size_t initializer_count = 1;
 template <class Element, std::size_t size>
 inline constexpr std::size_t initializer_count<Element[size]> = size * initializer_count<Element>;
 
-template <class T, class... Members>
-constexpr bool has_other_members() {
-  constexpr std::size_t count = (initializer_count<Members> + ... + 0);
+template <class T>
+concept Derivable = std::is_class_v<T> && (!std::is_final_v<T>);
+
+// A derived class reuses the tail padding of T, unless T is a POD.
+template <class T>
+struct WithByte : T {
+  char shoal_byte;
+};
+template <class T>
+struct WithVtable : T {  // NOLINT(cppcoreguidelines-virtual-class-destructor): it is never constructed
+  virtual void shoal_function() {}
+};
+
+// A class with virtual functions or virtual bases has an unknown number of hidden pointers.
+template <class T>
+concept HasVtable = std::is_polymorphic_v<T> || (Derivable<T> && sizeof(WithVtable<T>) == sizeof(T));
+
+template <class T, class... Owners>
+concept InheritsTransients =
+    requires { T::shoal_transient(FieldsOfBase<T>{}); } || requires { shoal_transient(FieldsOfBase<T>{}); } ||
+    ((!std::is_same_v<Owners, T> && (TransientInside<Owners> || TransientBeside<Owners>)) || ...);
+
+// The offset within the class that declares the member.
+template <class Owner, class Member>
+std::size_t offset_of(Member Owner::*pointer) {
+  return std::bit_cast<std::size_t>(pointer);
+}
+
+// Requires: T has no transient members of its own.
+template <class T, class... Owners, class... Members>
+bool has_member_at_end([[maybe_unused]] const Field<Owners, Members>&... fields) {
+  if constexpr (Derivable<T> && !std::is_trivially_default_constructible_v<T> &&
+                (std::is_same_v<Owners, T> || ...) && !(std::is_empty_v<Members> || ...)) {
+    const std::size_t end = offset_of(&WithByte<T>::shoal_byte);
+    return ((!std::is_same_v<Owners, T> || offset_of(fields.pointer) + sizeof(Members) < end) && ...);
+  } else {
+    return false;
+  }
+}
+
+template <class T, class... Transients, class... Owners, class... Members>
+bool has_other_members(const std::tuple<Transient<Transients>...>&,
+                       [[maybe_unused]] const Field<Owners, Members>&... fields) {
+  constexpr std::size_t count =
+      (initializer_count<Members> + ... + 0) + (initializer_count<Transients> + ... + 0);
   if constexpr (std::is_empty_v<T>) {
     return false;
   } else if constexpr (std::is_aggregate_v<T> && count <= 256 && !requires { T{AnyBase<T>{}}; }) {
     return accepts_initializers<T>(std::make_index_sequence<count + 1>{});
   } else {
-    constexpr std::size_t units = (((sizeof(Members) + alignof(T) - 1) / alignof(T)) + ... + 0);
-    return sizeof(T) > (units + (std::is_polymorphic_v<T> ? 1 : 0)) * alignof(T);
+    if constexpr (!HasVtable<T> && !InheritsTransients<T, Owners...>) {
+      std::size_t units = 0;
+      for (const std::size_t size : {std::size_t{0}, sizeof(Members)..., sizeof(Transients)...})
+        units += (size + alignof(T) - 1) / alignof(T);
+      // A first member cannot share its address with an empty base class that it also has.
+      const bool may_be_shifted = ((Described<Members> || ...) || (std::is_class_v<Transients> || ...)) &&
+                                  !((std::is_same_v<Owners, T> && offset_of(fields.pointer) == 0) || ...);
+      if (sizeof(T) > (units + (may_be_shifted ? 1 : 0)) * alignof(T)) return true;
+    }
+    return sizeof...(Transients) == 0 && has_member_at_end<T>(fields...);
   }
 }
 
-template <class T, class... Outer>
-constexpr std::string_view struct_with_unlisted_member();
-
-template <class T, class... Outer, class... Fields, class... Transients>
-constexpr std::string_view find_unlisted(const std::tuple<Fields...>*, const std::tuple<Transients...>*) {
-  if constexpr (has_other_members<T, typename Fields::member_type...,
-                                  typename Transients::member_type...>()) {
-    return type_name<T>();
-  } else {
-    std::string_view found;
-    ((found =
-          found.empty() ? struct_with_unlisted_member<typename Fields::member_type, T, Outer...>() : found),
-     ...);
-    return found;
-  }
-}
-
-// The name of the first such struct in T, or an empty view. `Outer` stops the search in recursive structs.
-template <class T, class... Outer>
-constexpr std::string_view struct_with_unlisted_member() {
-  if constexpr (Optional<T> || List<T> || Set<T> || Array<T>) {
-    return struct_with_unlisted_member<typename T::value_type, Outer...>();
-  } else if constexpr (Dictionary<T>) {
-    return struct_with_unlisted_member<typename T::mapped_type, Outer...>();
-  } else if constexpr (Tuple<T> || Variant<T>) {
-    return Parts<T>::apply([]<class... Part>() {
-      std::string_view found;
-      ((found = found.empty() ? struct_with_unlisted_member<Part, Outer...>() : found), ...);
-      return found;
-    });
-  } else if constexpr (Described<T> && !(std::is_same_v<T, Outer> || ...)) {
-    return find_unlisted<T, Outer...>(std::add_pointer_t<decltype(listed_fields<T>())>{},
-                                      std::add_pointer_t<decltype(transient_members<T>())>{});
-  } else {
-    return {};
-  }
+// Does not look into the structs that T contains.
+template <Described T>
+[[gnu::cold]] bool has_unlisted_member() {
+  return std::apply(
+      [](const auto&... field) { return has_other_members<T>(transient_members<T>(), field...); },
+      listed_fields<T>());
 }
 
 }  // namespace shoal::detail

@@ -3,7 +3,6 @@
 // it. Shapes are constant data, so the code that walks them is compiled once rather than once per type.
 
 #include <array>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -14,6 +13,7 @@
 #include <utility>
 
 #include "shoal/codec.hpp"
+#include "shoal/detail/plain_enum.hpp"
 #include "shoal/detail/unlisted_members.hpp"
 #include "shoal/detail/value_kinds.hpp"
 
@@ -53,52 +53,20 @@ struct Shape {
 
   Kind kind = Kind::any;
   std::int64_t min = 0;       // the range of an integer or of a time's ticks
-  std::uint64_t max = 0;      // also the length of an array
+  std::uint64_t max = 0;      // also the length of an array, and how often a list may hold an element
   ShapeOf element = nullptr;  // of an optional, a list, an array or a dictionary
   ShapeOf key = nullptr;
-  std::string_view name = {};  // the C++ name of an enumeration or an object
+  std::string_view name = {};  // the C++ name of an enum or an object
   std::span<const ShapeMember> members = {};
   std::span<const std::string_view> removed = {};  // the former fields of an object
   TickLength unit = {0, 1};                        // of a duration; otherwise 0
+  // Whether an object has a member, or an enum an enumerator, that `members` lacks. May be null.
+  bool (*is_incomplete)() = nullptr;
 };
 
 // Raw stands for any value, and void for none. The result's address identifies T.
 template <class T>
 const Shape& shape_of();
-
-// Extracts an enumerator's name from a signature that ends in "value = Enum::name]" or "value = name]". For
-// a number without an enumerator, compilers write a cast there, and the result is empty.
-template <auto value>
-constexpr auto enumerator_name() {
-  const std::string_view signature = __PRETTY_FUNCTION__;
-  const std::string_view name = signature.substr(signature.find_last_of(":) ") + 1);
-  return name.front() == '-' || (name.front() >= '0' && name.front() <= '9')
-             ? std::string_view()
-             : name.substr(0, name.size() - 1);
-}
-
-// `bits` may be outside the range of an unscoped enum, where a static_cast is undefined, and clang rejects
-// it. The result of this bit cast never exists at run time, and a compiler may refuse it without an error.
-template <class T, auto bits>
-concept Representable = (bits < 2 || !Boolean<std::underlying_type_t<T>>) &&
-                        requires { typename std::integral_constant<T, std::bit_cast<T>(bits)>; };
-
-template <class T, typename NumberOf<T>::type bits>
-constexpr std::string_view name_of_number() {
-  if constexpr (Representable<T, bits>) {
-    return enumerator_name<std::bit_cast<T>(bits)>();
-  } else {
-    return {};
-  }
-}
-
-// The numbers from 0 to 31 of an enum without SHOAL_ENUM. Their names show a host if the enumerators are
-// reordered.
-template <class T>
-inline constexpr auto numbered_members = []<std::size_t... number>(std::index_sequence<number...>) {
-  return std::array{ShapeMember{.name = name_of_number<T, number>(), .number = number}...};
-}
-(std::make_index_sequence<32>{});
 
 template <class T>
 constexpr auto make_shape_members() {
@@ -107,6 +75,12 @@ constexpr auto make_shape_members() {
     std::array<ShapeMember, known.size()> members{};
     for (std::size_t i = 0; i < known.size(); ++i)
       members[i] = {.name = known[i].name, .number = static_cast<std::int64_t>(known[i].value)};
+    return members;
+  } else if constexpr (Enum<T>) {
+    constexpr auto known = named_numbers<T>();
+    std::array<ShapeMember, known.size()> members{};
+    std::size_t count = 0;
+    for (const NamedNumber& one : known) members[count++] = {.name = one.name, .number = one.number};
     return members;
   } else if constexpr (Tuple<T> || Variant<T>) {
     auto members = Parts<T>::apply([]<class... Part>() {
@@ -146,14 +120,18 @@ constexpr Shape make_shape() {
     using Limits = std::numeric_limits<typename NumberOf<T>::type>;
     Shape number{
         .kind = TimePoint<T> ? Kind::time : Kind::integer, .min = Limits::min(), .max = Limits::max()};
-    if constexpr (Enum<T>) number.members = numbered_members<T>;
+    if constexpr (Enum<T>) {
+      number.name = type_name<T>();
+      number.members = shape_members<T>;
+      number.is_incomplete = &has_unlisted_enumerator<T>;
+    }
     return number;
   } else if constexpr (Text<T>) {
     return {.kind = Kind::text};
   } else if constexpr (Optional<T>) {
     return {.kind = Kind::optional, .element = &shape_of<typename T::value_type>};
   } else if constexpr (List<T> || Set<T>) {
-    return {.kind = Kind::list, .element = &shape_of<typename T::value_type>};
+    return {.kind = Kind::list, .max = Set<T> ? 1 : UINT64_MAX, .element = &shape_of<typename T::value_type>};
   } else if constexpr (Array<T>) {
     return {.kind = Kind::array, .max = std::tuple_size_v<T>, .element = &shape_of<typename T::value_type>};
   } else if constexpr (Tuple<T> || Variant<T>) {
@@ -170,7 +148,8 @@ constexpr Shape make_shape() {
     return {.kind = Kind::object,
             .name = type_name<T>(),
             .members = shape_members<T>,
-            .removed = removed_names<T>};
+            .removed = removed_names<T>,
+            .is_incomplete = &has_unlisted_member<T>};
   } else {
     return {};  // the code that encodes or decodes the value reports the unsupported type
   }

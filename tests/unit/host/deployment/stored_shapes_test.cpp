@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include <functional>
+#include <set>
 #include <variant>
 
 #include "host/deployment/shape_catalog.hpp"
@@ -54,6 +55,14 @@ SHOAL_ENUM(Inserted, small, medium, large)
 enum class Plain { open, paid };
 enum class Reordered { open, cancelled, paid };
 enum class Appended { opened, paid, cancelled };
+enum class Named { open, paid };
+SHOAL_ENUM(Named, open, paid)
+enum class High { open = 100, paid };
+enum class HighReordered { open = 100, cancelled, paid };
+enum class Far { open = 12'345, paid };
+SHOAL_ENUM_NUMBERS(Far, open, paid)
+enum class FarReordered { open = 12'345, cancelled, paid };
+SHOAL_ENUM_NUMBERS(FarReordered, open, paid)
 
 struct Counted {
   std::int64_t units = 0;
@@ -189,6 +198,51 @@ TEST(StoredShapes, AStateIsComparedLikeARow) {
   for (const std::string& found : {of_states<Plain, Appended>(), of_states<Size, Inserted>(),
                                    of_states<Noted, Unnoted>(), of_states<Item, Renamed, Item>()})
     EXPECT_EQ(found, "");
+}
+
+TEST(StoredShapes, AListIsNotASet) {
+  using Unique = std::set<int>;
+  using Repeated = std::vector<int>;
+  EXPECT_THAT((of_states<Repeated, Unique>()), HasSubstr("state changes from list to set"));
+  EXPECT_THAT((of_values<std::array<int, 2>, Unique>()), HasSubstr("value changes from array to set"));
+  const Arrival unique = with<Unique>("state");
+  EXPECT_TRUE(conflicts_of({unique, by(Way::replacement, with<Repeated>("state"))}).at(0).is_one_way);
+  EXPECT_EQ(refusal({unique, with<Repeated>("state")}), "");
+  EXPECT_THAT(refusal({unique, with<Repeated>("state"), unique}), HasSubstr("from list to set"));
+}
+
+TEST(StoredShapes, EveryListedEnumeratorKeepsItsNumber) {
+  for (const std::string& found :
+       {of_states<High, HighReordered>(), of_states<Far, FarReordered>(), of_states<Reordered, Named>()})
+    EXPECT_THAT(found, HasSubstr("another number for 'paid'"));
+  EXPECT_EQ((of_states<Plain, Named>()), "");
+  EXPECT_EQ((of_keys<Plain, Named>()), "");
+  EXPECT_THAT((of_states<Appended, Named>()), HasSubstr("lacks 'cancelled'"));
+  EXPECT_THAT((of_states<int, Named>()), HasSubstr("from integer to enum"));
+}
+
+struct Tagged {
+  std::set<int> tags;
+  High stage = High::open;
+  SHOAL_FIELDS(Tagged, tags, stage)
+};
+struct Extended : Tagged {
+  std::optional<int> note;
+  SHOAL_FIELDS(Extended, tags, stage, note)
+};
+
+TEST(StoredShapes, ARebuildReadsACatalogWithoutSetsAndLargeEnumerators) {
+  const auto coarse = [](Arrival arrival) {
+    arrival.types.at(0).shapes.values = arrival.types.at(0).shapes.coarse_values();
+    return arrival;
+  };
+  const Arrival rebuild = by(Way::start, with<Tagged>("state"));
+  ASSERT_NE(coarse(rebuild).types.at(0).shapes, rebuild.types.at(0).shapes);
+  EXPECT_EQ(refusal({coarse(rebuild), rebuild}), "");
+  EXPECT_EQ(refusal({coarse(rebuild), rebuild, coarse(rebuild)}), "");
+  EXPECT_EQ(refusal({coarse(rebuild), coarse(with<Extended>("state")), rebuild}), "") << "it has run before";
+  const Arrival listed = with<std::vector<int>>("state");
+  EXPECT_THAT(refusal({coarse(listed), listed, with<std::set<int>>("state")}), HasSubstr("from list to set"));
 }
 
 TEST(StoredShapes, AModuleMeetsTheDataOfAllEarlierOnes) {
