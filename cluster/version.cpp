@@ -13,8 +13,8 @@ constexpr Version supported_version_max = 4;
 constexpr Version sink_timestamps_version = 4;
 
 // The first release of each version from 1 on.
-constexpr std::array first_releases{"0.1.0", "0.2.0", "0.3.0"};
-static_assert(first_releases.size() == supported_version_min);
+constexpr std::array first_releases{"0.1.0", "0.2.0", "0.3.0", "0.4.0"};
+static_assert(first_releases.size() >= supported_version_min);
 
 std::atomic<Version> version_in_effect{supported_version_min};
 
