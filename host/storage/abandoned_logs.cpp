@@ -51,9 +51,15 @@ Result<void> check_abandoned_logs(const config::Config& config, const StartingTy
       return abandoned(config, type.name, log, fmt::format("the journal has its states in the log {}", log));
   }
   if (has_log) return success();
+  // A configured type may only be waiting for its module, so a log that no type claims is the better suspect.
+  std::vector<std::string> suspects;
   for (const auto& [log, writer] : logs) {
-    if (!has_vanished(config, log, loaded)) continue;
-    const auto topic = std::ranges::find_first_of(type.topics, writer.topics);
+    if (has_vanished(config, log, loaded)) suspects.push_back(log);
+  }
+  std::stable_partition(suspects.begin(), suspects.end(),
+                        [&](const auto& log) { return type_of_log(config, log) == nullptr; });
+  for (const std::string& log : suspects) {
+    const auto topic = std::ranges::find_first_of(type.topics, logs.at(log).topics);
     if (topic != type.topics.end()) {
       return abandoned(
           config, type.name, log,
