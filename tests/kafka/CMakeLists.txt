@@ -180,7 +180,9 @@ set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
              SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
 shoal_kafka_test(partition_watermarks TIMEOUT 1200)
-set_property(TEST kafka.partition_watermarks PROPERTY ENVIRONMENT
+shoal_kafka_test(idle_partitions GATE TIMEOUT 300
+                 COMMAND test_partition_watermarks.py -k no_backlog_is_late -k quiet_topic)
+set_property(TEST kafka.partition_watermarks kafka.idle_partitions PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_METERS_MODULE=$<TARGET_FILE:meters>)
 shoal_kafka_test(formats GATE TIMEOUT 600 COMMAND test_formats.py Formats)
 shoal_kafka_test(formats_more TIMEOUT 1200 COMMAND test_formats.py MoreFormats)
