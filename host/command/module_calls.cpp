@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/command/output/module_text.hpp"
+#include "host/command/output/report.hpp"
 
 namespace shoal::command {
 namespace {
@@ -35,6 +36,28 @@ Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const 
     if (!is_temporary || steady_clock::now() - answered > client.timeout) return latest.error();
   }
   return reply;
+}
+
+std::set<std::string> loaded_types(const Client& client) {
+  std::set<std::string> types;
+  const auto listed = client.call(endpoints::list_modules, {});
+  if (!listed) return types;
+  const std::vector<management::ModuleInfo>& modules = listed.value().value.modules;
+  for (const management::ModuleInfo& module : modules) {
+    const auto is_newer = [&](const auto& other) {
+      return other.id == module.id && other.generation > module.generation;
+    };
+    if (std::ranges::none_of(modules, is_newer)) types.insert(module.types.begin(), module.types.end());
+  }
+  return types;
+}
+
+void warn_of_dropped_types(const Client& client, const std::set<std::string>& former_types) {
+  const std::set<std::string> types = loaded_types(client);
+  for (const std::string& type : former_types) {
+    if (!types.contains(type))
+      report("warning: type " + type + " is gone. Its log is kept, but under another name it starts empty");
+  }
 }
 
 }  // namespace shoal::command

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <functional>
+#include <set>
+#include <string>
 
 #include "host/api/modules.hpp"
 #include "host/command/client.hpp"
@@ -22,5 +24,10 @@ using ModulePause = std::function<bool(std::chrono::milliseconds, const manageme
 // and no step of a promotion is left. If the host is temporarily unavailable, the request is retried until
 // the client's timeout expires.
 Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const ModulePause& pause);
+
+// Returns the types of each module's newest generation, or none if the host does not answer.
+std::set<std::string> loaded_types(const Client& client);
+// Warns of each of these types that the modules no longer have.
+void warn_of_dropped_types(const Client& client, const std::set<std::string>& former_types);
 
 }  // namespace shoal::command
