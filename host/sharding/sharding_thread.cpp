@@ -69,7 +69,10 @@ ShardReconciler::Application application_of(const config::Config& config) {
     made.choices.push_back({to_sharding(journal::type_number(log_name_of(config, type))), std::move(choice)});
   }
   for (const config::EntityType& type : config.types) {
-    made.types[type.name] = {type.role, static_cast<std::uint8_t>(type.standbys)};
+    // A gateway lacks the journal's role, which keeps it from getting shards that have a log.
+    const bool is_barred = type.durability != config::Durability::none && !needs_journal(config);
+    made.types[type.name] = {is_barred ? node::journal_role : type.role,
+                             static_cast<std::uint8_t>(type.standbys)};
     if (type.durability != config::Durability::none) made.durable_types.push_back(type.name);
     // The table keeps the partitioner under the former name, until the renamed type is offered.
     if (!type.renamed_from.empty()) made.durable_types.push_back(type.renamed_from);
