@@ -9,6 +9,7 @@ shoal_library(shoal_application
     changes.cpp
     consents.cpp
     controller.cpp
+    defaults.cpp
     disk_revisions.cpp
     draft.cpp
     edits.cpp

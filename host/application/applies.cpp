@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/application/consents.hpp"
+#include "host/application/defaults.hpp"
 #include "host/application/versions.hpp"
 #include "host/deployment/transitions.hpp"
 
@@ -265,7 +266,7 @@ Result<void> Applies::check_settled(const Change& change) const {
 }
 
 void Applies::begin_draft(Pending& pending) {
-  if (pending.change.care == Change::Care::cold) return draft(pending, {});
+  if (pending.change.care == Change::Care::cold) return discover(pending, {});
   if (const Result<void> settled = check_settled(pending.change); !settled)
     return retry(pending, settled.error());
   pending.is_calling = true;
@@ -278,15 +279,36 @@ void Applies::begin_draft(Pending& pending) {
           return retry(pending, error(ErrorCode::unavailable, "member {} does not answer: see `shoal why`",
                                       silent->member.name));
         }
-        if (head == options_.keeper->head()) draft(pending, statuses);
+        if (head == options_.keeper->head()) discover(pending, statuses);
       });
+}
+
+// An edit that fails is reported by the draft.
+void Applies::discover(Pending& pending, const Statuses& statuses) {
+  const Keeper& keeper = *options_.keeper;
+  const Basis basis = basis_of(keeper.history(), options_.deployer->deployments(), statuses);
+  const Result<Document> next = pending.change.edit(basis, pending.outcome.given);
+  if (!next || !takes_defaults(pending.change, version_with(statuses))) return draft(pending, statuses);
+  pending.is_calling = true;
+  options_.environment->discover(next.value(), modules_to_discover(basis, next.value()),
+                                 [this, &pending, statuses, head = keeper.head()](Discovery discovery) {
+                                   pending.is_calling = false;
+                                   pending.discovery = std::move(discovery);
+                                   if (head == options_.keeper->head()) draft(pending, statuses);
+                                 });
+}
+
+cluster::Version Applies::version_with(const Statuses& statuses) const {
+  const Keeper& keeper = *options_.keeper;
+  return next_version(keeper.history(), keeper.build(), statuses, keeper.first_version());
 }
 
 void Applies::draft(Pending& pending, const Statuses& statuses) {
   const Change& change = pending.change;
   const std::uint64_t newest = options_.keeper->head().number;
   const Basis basis = basis_of(options_.keeper->history(), options_.deployer->deployments(), statuses);
-  Result<Draft> drafted = draft_of(basis, change, pending.outcome.given, pending.identities, now_.unix_ms);
+  Result<Draft> drafted = draft_with_defaults(basis, change, pending.outcome.given, pending.identities,
+                                              pending.discovery, version_with(statuses), now_.unix_ms);
   // A request that is repeated after a lost answer finds its own revision.
   const bool is_repeated = drafted && drafted.value().revision.number == newest && !change.file_version &&
                            change.if_revision == newest - 1;
@@ -320,8 +342,8 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
 
 void Applies::raise(Pending& pending, const Statuses& statuses) {
   const Keeper& keeper = *options_.keeper;
-  Result<Draft> drafted =
-      draft_raise(keeper.history(), pending.change, options_.peers->members(), statuses, now_.unix_ms);
+  Result<Draft> drafted = draft_raise(basis_of(keeper.history(), options_.deployer->deployments(), statuses),
+                                      pending.change, options_.peers->members(), statuses, now_.unix_ms);
   if (!drafted && is_passing(drafted.error())) return retry(pending, drafted.error());
   if (!drafted) return std::exchange(pending.done, {})(drafted.error());
   pending.revision = std::move(drafted.value().revision);

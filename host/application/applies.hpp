@@ -60,6 +60,7 @@ class Applies {
     Step step = Step::identify;
     std::size_t element = 0;  // the next one of `change.given` to identify
     std::map<std::string, Identity> identities{};
+    Discovery discovery{};
     Revision revision{};
     Outcome outcome{};
     std::optional<std::int64_t> stalled_ms{};  // when the step first failed
@@ -71,6 +72,8 @@ class Applies {
   void take_identity(Pending& pending, const Result<Identity>& identity);
   void begin_draft(Pending& pending);
   Result<void> check_settled(const Change& change) const;
+  void discover(Pending& pending, const Statuses& statuses);
+  cluster::Version version_with(const Statuses& statuses) const;
   void draft(Pending& pending, const Statuses& statuses);
   void raise(Pending& pending, const Statuses& statuses);
   void check(Pending& pending);

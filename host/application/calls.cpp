@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "host/config/former_defaults.hpp"
 #include "host/deployment/fields.hpp"
 #include "host/modules/module_file.hpp"
 
@@ -29,6 +30,7 @@ void fields(Codec& codec, RunningType& type) {
   if (!codec.since(2)) return;
   codec.flag("has parked", type.has_parked);
   codec.flag("is suspended", type.is_suspended);
+  if (codec.since(config::default_durability_version)) codec.flag("has state", type.has_state);
 }
 
 void fields(Codec& codec, MemberStatus& status) {

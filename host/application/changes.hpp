@@ -26,6 +26,7 @@ struct RunningType {
   std::uint64_t entities_max = 0;  // the largest number of its entities on one host, passivated ones included
   bool has_parked = false;
   bool is_suspended = false;  // after crashes
+  bool has_state = true;
 };
 using RunningTypes = std::map<std::string, RunningType>;
 

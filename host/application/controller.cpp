@@ -7,6 +7,7 @@
 
 #include "host/application/edits.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
 
 namespace shoal::application {
 
@@ -266,7 +267,7 @@ Result<ApplicationOverview> Controller::overview(const management::ApplicationQu
   overview.phase = has_converged ? converged_phase(newest, deployer_) : "converging";
   overview.cluster_version = newest.cluster_version;
   overview.revision = info_of(history, shown);
-  overview.document = config::to_toml(shown->document);
+  overview.document = config::to_toml(config::without_defaults(shown->document, shown->cluster_version));
   if (newest.file) overview.drift = differences(newest.file->document, shown->document);
   return overview;
 }

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "host/application/defaults.hpp"
 #include "host/application/elements.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/strategy_edit.hpp"
@@ -135,7 +136,8 @@ Change change_of(const management::RollBackApplication& request) {
   Change change = change_with(request);
   change.edit = [number = request.revision](const Basis& basis, const Document&) -> Result<Document> {
     SHOAL_TRY(revision, rollback_revision(basis.history, number));
-    return with_topic_consents(revision->document, basis.newest().document);
+    return with_topic_consents(with_former_defaults(basis, *revision, basis.newest().cluster_version),
+                               basis.newest().document);
   };
   change.is_rollback = true;
   change.note = request.revision ? fmt::format("rollback to revision {}", *request.revision) : "rollback";

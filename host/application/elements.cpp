@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "host/config/former_defaults.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/toml_text.hpp"
 
@@ -33,6 +34,8 @@ Difference difference_of(const Element* from, const Element* to) {
 
 std::string value_of(const Element& element, const std::string& key) {
   if (const auto found = element.keys.find(key); found != element.keys.end()) return found->second;
+  if (const auto* former = config::find_former_default(config::section_of(element.kind), key))
+    return std::string(former->value);
   const config::Key* const known = config::find_key(config::section_of(element.kind), key);
   if (known == nullptr) return "";
   if (known->default_rule == config::Default::type_of_source) {
@@ -57,7 +60,9 @@ std::string type_of(const Element& element) {
   return element.kind == Kind::type ? element.name : "";
 }
 
-bool is_durable(const Element& type) { return type.keys.contains("durability"); }
+bool has_durability(const Element& type) { return type.keys.contains("durability"); }
+
+bool is_durable(const Element& type) { return value_of(type, "durability") != R"("none")"; }
 
 std::set<std::string> upstream_of(const Element& type) {
   std::set<std::string> names;

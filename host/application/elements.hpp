@@ -17,6 +17,8 @@ std::string text_of(const config::Document::Element& element, const std::string&
 
 // The type that a table describes or a source feeds; empty for a module or a sink.
 std::string type_of(const config::Document::Element& element);
+// Whether the table says what is persisted, even if that is nothing.
+bool has_durability(const config::Document::Element& type);
 bool is_durable(const config::Document::Element& type);
 bool has_source(const config::Document& document, const std::string& type);
 std::set<std::string> upstream_of(const config::Document::Element& type);

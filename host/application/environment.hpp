@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,15 @@ struct Identity {
   std::string version;
   std::string sha256;
 };
+
+// What a type becomes if its application sets no durability.
+struct DefaultDurability {
+  std::string durability{};  // "state" or "events"; empty if the type is not durable
+  bool has_state = false;
+  std::string refusal{};  // not empty if the application must say "none"
+};
+// By module and type. It lacks the modules that this host could not initialize.
+using Discovery = std::map<std::string, std::map<std::string, DefaultDurability>>;
 
 // The part of a revision that a host has to run now.
 struct Wanted {
@@ -57,6 +67,9 @@ class Environment {
   // Runs none of the module's code in this process. The error `unavailable` is transient.
   virtual void identify(const config::Document::Element& module,
                         std::function<void(Result<Identity>)> done) = 0;
+  // Finds the types of these modules of `next`. Like `identify`, it runs no new code in this process.
+  virtual void discover(const config::Document& next, const std::set<std::string>& modules,
+                        std::function<void(Discovery)> done) = 0;
   // Makes sure that this host has a copy of an uploaded file. Errors: not_found; unavailable.
   virtual void obtain_file(const std::string& sha256, std::function<void(Result<void>)> done) = 0;
   // Changes nothing. Requires: this host runs the revision before the candidate. Fails only with

@@ -8,6 +8,7 @@
 
 #include "host/application/elements.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
 
 namespace shoal::application {
 
@@ -40,8 +41,9 @@ Document readable_part(const OwnFile& file, const std::optional<AcceptedFile>& a
 }
 
 // The accepted file's modules are named by their ids.
-bool is_same_text(const Document& left, const Document& right) {
-  return std::ranges::equal(left.elements, right.elements, [](const auto& one, const auto& other) {
+bool is_same_text(const Document& own, const Document& accepted) {
+  const Document file = config::with_defaults_of(own, accepted);
+  return std::ranges::equal(file.elements, accepted.elements, [](const auto& one, const auto& other) {
     return one.kind == other.kind && one.keys == other.keys && (is_module(one) || one.name == other.name);
   });
 }

@@ -87,6 +87,9 @@ class Planner {
     if (!problems_.empty()) return error(ErrorCode::refused, std::move(problems_));
     for (const Difference& difference : compare(from_, to_)) {
       ApplicationChange change = change_of(difference);
+      // Without the key, the type would become durable with its first state.
+      if (change.keys.empty() && has_durability(difference.to) && !has_durability(difference.from))
+        change.keys.push_back({"durability", "", value_of(difference.to, "durability")});
       if (change.keys.empty()) continue;
       if (difference.kind() == Kind::module) plan_module(difference, change);
       if (difference.kind() == Kind::type) plan_type(difference, change);
@@ -274,6 +277,7 @@ class Planner {
 
   // Whether the key only spells out, or stops spelling out, what the type already runs with.
   bool is_in_effect(const Difference& difference, const std::string& key) const {
+    if (value_of(difference.from, key) == value_of(difference.to, key)) return true;
     const RunningType* running = find_running(difference.name());
     if (running == nullptr) return false;
     if (key == "partitioner") return keeps_partitioner(difference.to, *running);
@@ -333,7 +337,7 @@ class Planner {
           change,
           fmt::format("unparks any entities that an operator has parked, unless types.{}.parked lists them",
                       type));
-    if (!is_durable(table_of(from_, type)))
+    if (!is_durable(table_of(from_, type)) && (running->has_state || !is_durable(table_of(to_, type))))
       require(change, "reset",
               fmt::format("The entities of type {} are not durable, and lose their state.", type));
     if (pause_ms > pause_ms_max)

@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "host/application/defaults.hpp"
+
 namespace shoal::application {
 namespace {
 
@@ -40,13 +42,13 @@ Result<void> check_member(const deployment::Member& member, const Statuses& stat
 
 }  // namespace
 
-Result<Draft> draft_raise(const History& history, const Change& change,
+Result<Draft> draft_raise(const Basis& basis, const Change& change,
                           const std::vector<deployment::Member>& members, const Statuses& statuses,
                           std::int64_t unix_ms) {
-  if (history.empty())
+  if (basis.history.empty())
     return error(ErrorCode::refused,
                  "the cluster has no version to raise: it gets one with its first application");
-  const Revision& newest = history.back();
+  const Revision& newest = basis.newest();
   const cluster::Version version = *change.cluster_version;
   if (version < newest.required_version) {
     return error(
@@ -76,6 +78,7 @@ Result<Draft> draft_raise(const History& history, const Change& change,
   next.author = change.author;
   next.note = fmt::format("cluster version {} is {}", version, activates ? "active" : "required");
   next.consents.clear();
+  if (activates) next.document = with_former_defaults(basis, newest, version);
   (activates ? next.cluster_version : next.required_version) = version;
   return Draft{std::move(next), {}};
 }
@@ -103,15 +106,20 @@ Result<void> check_migration(const Revision& newest, const cluster::Build& build
   return checked;
 }
 
+cluster::Version next_version(const History& history, const cluster::Build& build, const Statuses& statuses,
+                              std::optional<cluster::Version> first) {
+  if (!history.empty()) return history.back().cluster_version;
+  cluster::Version common = build.version_max;
+  for (const StatusOf& one : statuses) {
+    if (one.status) common = std::clamp(one.status->build.version_max, build.version_min, common);
+  }
+  return std::max(first.value_or(common), build.version_min);
+}
+
 Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses,
                             std::optional<cluster::Version> first) {
-  if (next.number == 1) {
-    cluster::Version common = build.version_max;
-    for (const StatusOf& one : statuses) {
-      if (one.status) common = std::clamp(one.status->build.version_max, build.version_min, common);
-    }
-    next.cluster_version = next.required_version = std::max(first.value_or(common), build.version_min);
-  }
+  if (next.number == 1)
+    next.cluster_version = next.required_version = next_version({}, build, statuses, first);
   constexpr std::array tables{"modules.", "types.", "sources.", "sinks."};
   for (const config::Document::Element& element : next.document.elements) {
     for (const auto& [key, value] : element.keys) {

@@ -10,9 +10,11 @@
 #include <system_error>
 #include <utility>
 
+#include "host/application/elements.hpp"
 #include "host/command/output/application_text.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/config/document_text.hpp"
 #include "host/config/toml_text.hpp"
 #include "host/modules/module_file.hpp"
 #include "shoal/base/files.hpp"
@@ -93,6 +95,17 @@ Exit with_save_advice(const Client& client, Exit exit) {
     report("the next apply reverts what its file lacks; to keep this edit, run `shoal app save app.toml`");
   }
   return exit;
+}
+
+std::set<std::string> durable_types(const Client& client) {
+  const auto shown = client.call(endpoints::show_application, {});
+  const auto document = config::read_document(shown ? shown.value().value.document : "", "the application");
+  std::set<std::string> types;
+  if (!document) return types;
+  for (const config::Document::Element& element : document.value().elements) {
+    if (application::has_durability(element) && application::is_durable(element)) types.insert(element.name);
+  }
+  return types;
 }
 
 bool changes_only_shares(const management::RevisionInfo& revision) {

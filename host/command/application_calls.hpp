@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -73,6 +74,9 @@ CallResult<Reply<Out>> upload_and_call(const Client& client, const std::vector<L
 // Ends a command that has edited the application: after a success, says how to write the edit back to the
 // application's file. Returns `exit`.
 Exit with_save_advice(const Client& client, Exit exit);
+
+// The durable types of the newest revision. The result is empty if the host does not answer.
+std::set<std::string> durable_types(const Client& client);
 
 bool changes_only_shares(const management::RevisionInfo& revision);
 

@@ -8,6 +8,8 @@
 #include "host/command/application_calls.hpp"
 #include "host/config/document_edit.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/toml_text.hpp"
 #include "shoal/base/files.hpp"
 
@@ -77,7 +79,7 @@ Result<ProjectConfiguration> load_project(const ConfigSource& source, const fs::
   const fs::path file = directory / application_file_name;
   if (!project.document.elements.empty() || !fs::exists(file, ignored)) return project;
   SHOAL_TRY(document, read_application_file(file));
-  SHOAL_TRY(resolved, config::resolve(document, project.config));
+  SHOAL_TRY(resolved, config::resolve(config::with_needed_logs(document), project.config));
   project.config.types = std::move(resolved.config.types);
   for (const Document::Element& element : document.elements) {
     if (element.kind == Document::Kind::module) project.module_paths.push_back(directory / element.name);
@@ -101,6 +103,7 @@ Result<SavedApplication> save_application_file(const fs::path& file,
     if (element.keys.contains("sha256") && !localize(element, listed, file.parent_path()))
       saved.pinned_modules.push_back(element.name);
   }
+  document = config::as_saved_over(std::move(document), overview.cluster_version, listed);
   SHOAL_TRY(edited, config::edit_document(text, document, file.string(), directory_of(file)));
   saved.is_changed = edited != text;
   if (!saved.is_changed) return saved;

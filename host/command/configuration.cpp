@@ -67,7 +67,7 @@ void add_check_config(const Command& command) {
     // Only the errors of the host's components are of interest, not their log.
     for (const std::string& warning : loaded.warnings) std::cerr << "shoal: warning: " << warning << "\n";
     spdlog::set_level(spdlog::level::off);
-    SHOAL_TRYV(control::check_start(loaded.config));
+    SHOAL_TRYV(control::check_start(loaded.config, loaded.document));
     std::cout << (source.file ? source.file->string() : "the configuration") << ": ok\n";
     return process::exit_ok;
   });

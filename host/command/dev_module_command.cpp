@@ -22,7 +22,6 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/config/document_text.hpp"
-#include "host/config/type_settings.hpp"
 
 namespace shoal::command {
 namespace {
@@ -252,10 +251,7 @@ class EditLoop {
     const ModuleTarget target = target_of(accepted.value().value.overview, 100);
     SHOAL_TRY(after, await(accepted));
     if (is_stuck(after) && resets_) return reset(file, module, after);
-    const auto has_log = [](const config::EntityType& type) {
-      return type.durability != config::Durability::none;
-    };
-    if (misreads && std::ranges::any_of(config_.types, has_log)) return delete_journal(file, module, after);
+    if (misreads && !durable_types(client_).empty()) return delete_journal(file, module, after);
     if (is_stuck(after)) {
       SHOAL_TRY(rolled_back, roll_back(module.id));
       return error(ErrorCode::refused, "{}; {}. {}; --reset starts the entities empty", stuck_reason(after),
@@ -271,9 +267,9 @@ class EditLoop {
   // journal. The application is deleted with the journal, so all modules are loaded again.
   Result<ModuleOverview> reset(const fs::path& file, Module& module, const ModuleOverview& stuck) {
     SHOAL_TRY(after, await(client_.call(endpoints::share_module, {{stuck.id}, 100, all_losses(), author_})));
-    const bool is_durable = std::ranges::any_of(stuck.stuck, [this](const ModuleOverview::Stuck& entity) {
-      return config::durability_of(config_, entity.type) != config::Durability::none;
-    });
+    const std::set<std::string> durable = durable_types(client_);
+    const bool is_durable = std::ranges::any_of(
+        stuck.stuck, [&](const ModuleOverview::Stuck& entity) { return durable.contains(entity.type); });
     return is_durable ? delete_journal(file, module, after) : after;
   }
 

@@ -13,7 +13,9 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/config/names.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/secret_files.hpp"
+#include "host/config/type_settings.hpp"
 #include "host/features/backup/stored_application.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
@@ -53,6 +55,17 @@ Exit run_feed(kafka::FeedOptions options) {
                            totals.seconds, per_second, static_cast<double>(totals.bytes) / 1e6,
                            totals.null_keys);
   return process::exit_ok;
+}
+
+// Only its module tells whether a type is durable by default, so each type that the file names may be.
+config::Config with_likely_logs(const config::Loaded& loaded) {
+  config::Config config = loaded.config;
+  if (!needs_journal(config)) return config;
+  for (const config::EntityType& type : loaded.config.types)
+    assume_durable(config, loaded.document, type.name);
+  for (const config::Source& source : loaded.config.sources)
+    assume_durable(config, loaded.document, source.type);
+  return config;
 }
 
 // Adds what the newest revision in the journal needs. Only a journal in Kafka takes the secrets.
@@ -124,7 +137,7 @@ void add_kafka_commands(const Command& root) {
   add_format(command, format);
   command.action([&, command]() -> Exit {
     SHOAL_TRY(loaded, load_configuration(source, command.process()));
-    SHOAL_TRY(required, control::kafka_requirements(loaded.config));
+    SHOAL_TRY(required, control::kafka_requirements(with_likely_logs(loaded)));
     if (const auto added = add_stored_requirements(required, loaded.config, source, command.process());
         !added)
       report("warning: the application in the journal is not included: " + added.error().message);

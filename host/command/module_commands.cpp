@@ -14,6 +14,7 @@
 #include "host/command/output/progress_line.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/deployment/shape_catalog.hpp"
 #include "host/features/backup/export_files.hpp"
@@ -52,8 +53,13 @@ Result<deployment::ShapeCatalog> shapes_in(const std::string& place, const Clien
 }
 
 // The file is judged as in a rolling update. The configuration may lack the application.
-std::vector<std::string> conflicts_with(const deployment::ShapeCatalog& catalog, const config::Config& config,
+std::vector<std::string> conflicts_with(const deployment::ShapeCatalog& catalog, const config::Loaded& loaded,
                                         const std::string& shapes) {
+  config::Config config = loaded.config;
+  for (const std::string& log : catalog.logs()) {
+    if (!config.modules.empty() && type_of_log(config, log) == nullptr)
+      assume_durable(config, loaded.document, log);
+  }
   deployment::Arrival arrival = arrival_of(config, deployment::Arrival::Way::start, shapes);
   arrival.meets_former = true;
   for (deployment::Arrival::Type& type : arrival.types)
@@ -86,7 +92,7 @@ void add_module_check(const Command& command) {
     options.type_config = [&config](std::string_view type) { return settings_of(config, type).config; };
     if (!against.empty()) {
       SHOAL_TRY(catalog, shapes_in(against, client));
-      options.check_stored_data = std::bind_front(conflicts_with, std::move(catalog), std::cref(config));
+      options.check_stored_data = std::bind_front(conflicts_with, std::move(catalog), std::cref(loaded));
     }
     const modules::CheckReport checked = modules::check_module_file(file, options);
     if (format == Format::text) std::cout << checked.text;

@@ -11,12 +11,14 @@ shoal_library(shoal_config
     document_text.cpp
     duration.cpp
     explain.cpp
+    former_defaults.cpp
     ingress_consistency.cpp
     key_value.cpp
     layers.cpp
     loader.cpp
     memory_budget.cpp
     names.cpp
+    needed_logs.cpp
     pipeline_consistency.cpp
     pipelines.cpp
     quantity.cpp

@@ -166,6 +166,23 @@ Document document_of(const std::vector<GivenElement>& elements, std::vector<Prob
   return document;
 }
 
+Document::Element& add_table(Document& document, const std::string& type) {
+  const auto place = std::ranges::find_if(document.elements, [&type](const Document::Element& one) {
+    return one.kind > Document::Kind::type || (one.kind == Document::Kind::type && one.name >= type);
+  });
+  if (document.find(Document::Kind::type, type) != nullptr) return *place;
+  return *document.elements.insert(place, {Document::Kind::type, type});
+}
+
+void set_type_key(Document& document, const std::string& type, const std::string& key,
+                  const std::string& value) {
+  Document::Element& table = add_table(document, type);
+  table.keys[key] = value;
+  if (value.empty()) table.keys.erase(key);
+  if (table.keys.empty())
+    document.elements.erase(document.elements.begin() + (&table - document.elements.data()));
+}
+
 std::string to_toml(const Document::Element& element) {
   std::string text;
   if (element.kind == Document::Kind::source || element.kind == Document::Kind::sink)

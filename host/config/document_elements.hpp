@@ -27,6 +27,12 @@ void refuse_secrets(std::vector<GivenElement> elements, std::vector<Problem>& pr
 // Reports a document that is too large. Requires: the elements are in a document's order.
 Document document_of(const std::vector<GivenElement>& elements, std::vector<Problem>& problems);
 
+// Returns the type's table, which is added without keys if it is missing.
+Document::Element& add_table(Document& document, const std::string& type);
+// Sets a key of a type's table to a TOML value. An empty string removes the key, and a table without keys.
+void set_type_key(Document& document, const std::string& type, const std::string& key,
+                  const std::string& value);
+
 // Returns the lines of the element's table, without its header.
 std::string to_toml(const Document::Element& element);
 

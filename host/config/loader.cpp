@@ -4,10 +4,10 @@
 
 #include "host/config/consistency.hpp"
 #include "host/config/document_elements.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/reader.hpp"
 #include "host/config/toml_text.hpp"
 #include "host/config/type_placement.hpp"
-#include "host/config/type_settings.hpp"
 #include "shoal/base/files.hpp"
 #include "shoal/base/trusted_path.hpp"
 
@@ -39,7 +39,7 @@ Result<Loaded> load_text(std::string_view text, const LoadOptions& options) {
   Reading reading = read_host_file(std::get<Table>(root.data), options, base, problems);
   if (!problems.empty()) return all_problems(std::move(problems));
   Config& config = reading.loaded.config;
-  config.journal.mode = journal_mode(config);
+  config.journal.mode = journal_mode_of_file(config, reading.elements);
   resolve_placement(config, problems);
   check_consistency(config, reading.places, problems);
   if (problems.empty()) move_secrets(reading.elements, config.values, problems);

@@ -6,8 +6,10 @@
 #include <optional>
 #include <utility>
 
+#include "host/config/former_defaults.hpp"
 #include "host/config/key_value.hpp"
 #include "host/config/names.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/quantity.hpp"
 #include "host/config/references.hpp"
 #include "host/config/schema.hpp"
@@ -59,6 +61,7 @@ class Reader {
         read_section(section, Value{Table{}, {}, {}, {}});
       }
     }
+    assume_needed_logs(loaded_.config, reading_.elements);
     choose_source_orders();
     return std::move(reading_);
   }
@@ -245,6 +248,9 @@ class Reader {
 
   std::optional<Value> default_of(const Element& element, const Key& key) const {
     const Source* const source = element.target.source;
+    if (const FormerDefault* former = find_former_default(key.section, key.name);
+        former != nullptr && input_ == Input::document)
+      return read_toml_value(former->value);
     switch (key.default_rule) {
       case Default::literal:
         return read_toml_value(key.literal);
@@ -291,7 +297,8 @@ class Reader {
     const std::optional<Value> fallback = default_of(element, key);
     if (key.name == "name") {
       given.name = std::get<std::string>(shown->data);
-    } else if (!fallback || write_toml(*fallback) != write_toml(*shown)) {
+    } else if (!fallback || write_toml(*fallback) != write_toml(*shown) ||
+               find_former_default(key.section, key.name) != nullptr) {
       given.keys.emplace(key.name, std::move(*shown));
     }
   }

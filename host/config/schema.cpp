@@ -573,7 +573,8 @@ constexpr std::array all_keys = {
         .store = to_journal<&Journal::kafka_topic_prefix>,
         .doc = "The prefix of the names of the journal topics."},
     integer("journal", to_journal<&Journal::kafka_replication_factor>, "kafka_replication_factor", "0", 0,
-            100, "replicas", "The replication factor of new journal topics."),
+            100, "replicas",
+            "The replication factor of the topics that the host creates; 0 selects up to 3."),
     tuning(integer("journal", to_journal<&Journal::kafka_timeout_ms>, "kafka_timeout", "\"30s\"", 1'000,
                    600'000, "ms", "The timeout of a write to a journal topic.")),
     Key{.section = "cluster",
@@ -798,10 +799,11 @@ constexpr std::array all_keys = {
             "Only the part of an id before the first separator determines its shard; empty: the whole id."},
     Key{.section = "types",
         .name = "durability",
-        .literal = "\"none\"",
+        .default_rule = Default::absent,
         .choices = durabilities,
         .store = to_type<&EntityType::durability>,
-        .doc = "What is persisted of the type's entities."},
+        .doc = "What is persisted of the type's entities; default: its state or its events, if it has "
+               "state or a source."},
     Key{.section = "types",
         .name = "renamed_from",
         .literal = "\"\"",
@@ -940,9 +942,9 @@ constexpr std::array all_keys = {
         .literal = "\"\"",
         .store = to_type<&EntityType::publish>,
         .doc = "The sink to which a durable type emits every event, or every changed state; empty: none."},
-    type_integer<&EntityType::request_window_ms>(
-        "request_window", "\"1m\"", 1, day_ms, "ms",
-        "How long requests are deduplicated by idempotency key or request id."),
+    type_integer<&EntityType::request_window_ms>("request_window", "\"1m\"", 1, day_ms, "ms",
+                                                 "How long requests are deduplicated by their ids. A durable "
+                                                 "type keeps outside callers' keys for 24 hours."),
     tuning(type_integer<&EntityType::request_window_mib>(
         "request_window_memory", "\"256MiB\"", 1, 65'536, "MiB",
         "The memory per host for deduplicating the type's requests, including their replies.")),
@@ -1154,7 +1156,7 @@ constexpr std::array all_keys = {
         .doc = "How long a silent partition holds back the watermark; required with time."},
     Key{.section = "sources",
         .name = "idle_partitions",
-        .literal = "\"clock\"",
+        .literal = "\"exclude\"",
         .choices = idle_rules,
         .store = store_in<&Target::source, &Source::time, &SourceTime::idle_partitions>,
         .doc = "Whether an idle partition's watermark follows the clock, or only the other partitions "

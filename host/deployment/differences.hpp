@@ -27,6 +27,8 @@ struct Signature {
     std::set<std::string> handlers{};
     bool has_rows = false;
     std::set<std::string> sinks{};  // that the type declares
+    bool has_state = true;          // see modules::has_state
+    bool has_events = false;
   };
 
   bool is_of_entities() const { return !has_strategies && formats.empty(); }

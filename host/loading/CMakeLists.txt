@@ -1,5 +1,6 @@
 shoal_library(shoal_loading PRECOMPILED lanes
   SOURCES
+    default_durability.cpp
     ended_generations.cpp
     loading_status.cpp
     module_files.cpp
@@ -13,5 +14,6 @@ shoal_library(shoal_loading PRECOMPILED lanes
     sink_writers.cpp
     type_policies.cpp
     type_rollouts.cpp
+    type_discovery.cpp
   LINKS shoal_application shoal_host_base shoal_sources shoal_strategies)
 target_link_libraries(shoal_loading PRIVATE nlohmann_json::nlohmann_json)

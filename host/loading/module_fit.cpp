@@ -6,6 +6,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/loading/type_policies.hpp"
+#include "host/modules/type_state.hpp"
 #include "host/sources/source_message.hpp"
 #include "shoal/json.hpp"
 
@@ -30,24 +31,30 @@ DeclaredSinks declared_sinks(const modules::Generation& generation) {
 
 }  // namespace
 
+deployment::Signature::Type signature_of(const modules::EntityType& type) {
+  const modules::Behaviour& behaviour = type.behaviour;
+  deployment::Signature::Type shown{behaviour.may_block(), behaviour.keeps_state(), behaviour.state_version(),
+                                    behaviour.state_version_min()};
+  for (const modules::MessageType& message : type.messages()) shown.codecs[message.name] = message.codec;
+  shown.has_rows = behaviour.has_rows();
+  shown.has_state = modules::has_state(type);
+  shown.has_events = behaviour.event_count() > 0;
+  if (behaviour.takes_replies()) shown.handlers.emplace("on_reply");
+  if (behaviour.takes_timers()) shown.handlers.emplace("on_timer");
+  if (behaviour.takes_receive_timeouts()) shown.handlers.emplace("on_receive_timeout");
+  if (behaviour.takes_reminders()) shown.handlers.emplace("on_reminder");
+  if (behaviour.takes_alarms()) shown.handlers.emplace("on_alarm");
+  return shown;
+}
+
 deployment::Signature signature_of(const modules::Registry::Begun& begun) {
   deployment::Signature signature{{}, !begun.strategies.empty()};
   signature.stored_shapes = begun.generation->stored_shapes();
   for (const auto& format : begun.formats) signature.formats.insert(format->name);
   DeclaredSinks declared = declared_sinks(*begun.generation);
   for (const auto& type : begun.types) {
-    const modules::Behaviour& behaviour = type->behaviour;
-    deployment::Signature::Type& shown = signature.types[type->name];
-    shown = {behaviour.may_block(), behaviour.keeps_state(), behaviour.state_version(),
-             behaviour.state_version_min()};
-    for (const modules::MessageType& message : type->messages()) shown.codecs[message.name] = message.codec;
-    shown.has_rows = behaviour.has_rows();
+    deployment::Signature::Type& shown = signature.types[type->name] = signature_of(*type);
     shown.sinks = std::move(declared.sinks[type->name]);
-    if (behaviour.takes_replies()) shown.handlers.emplace("on_reply");
-    if (behaviour.takes_timers()) shown.handlers.emplace("on_timer");
-    if (behaviour.takes_receive_timeouts()) shown.handlers.emplace("on_receive_timeout");
-    if (behaviour.takes_reminders()) shown.handlers.emplace("on_reminder");
-    if (behaviour.takes_alarms()) shown.handlers.emplace("on_alarm");
   }
   return signature;
 }

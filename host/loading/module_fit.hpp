@@ -10,6 +10,8 @@
 
 namespace shoal::control {
 
+// The result lacks the sinks, which the generation declares.
+deployment::Signature::Type signature_of(const modules::EntityType& type);
 deployment::Signature signature_of(const modules::Registry::Begun& begun);
 
 // Fails with bad_config unless the generation's types can have their settings, and it has the messages and

@@ -6,7 +6,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/application/defaults.hpp"
+#include "host/config/former_defaults.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/loading/default_durability.hpp"
+#include "host/loading/module_fit.hpp"
+#include "host/loading/type_discovery.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/memory_limit.hpp"
 #include "shoal/detail/partitioners.hpp"
@@ -76,8 +81,13 @@ Result<ModuleRuntime::Source> ModuleLoading::source_of(const std::string& module
   }
   resolved.config.revision = revision->number;
   const auto config = std::make_shared<const config::Config>(std::move(resolved.config));
-  return ModuleRuntime::Source{std::move(place), find_module(*config, module)->config, config,
+  ModuleRuntime::Source source{std::move(place), find_module(*config, module)->config, config,
                                std::move(unresolved_types)};
+  if (revision->cluster_version < config::default_durability_version) return source;
+  source.check = [document = revision->document, config](const modules::Registry::Begun& begun) {
+    return check_durabilities(document, *config, signature_of(begun));
+  };
+  return source;
 }
 
 bool ModuleLoading::is_wanted(const std::string& module) const {
@@ -110,6 +120,7 @@ void ModuleLoading::follow_wanted(FormerSinks former_sinks) {
   config::Config& next = resolved.value().config;
   next.revision = wanted.revision;
   next.definitions = wanted.definitions;
+  next.newly_durable = newly_durable_types(controller_.keeper().history(), wanted);
   want_writers(next.sinks);
   for (const config::Sink& sink : running->sinks) {
     const auto same = std::ranges::find(next.sinks, sink.name, &config::Sink::name);
@@ -134,6 +145,12 @@ void ModuleLoading::follow_wanted(FormerSinks former_sinks) {
 void ModuleLoading::want_writers(const SinkWriters::Sinks& current) {
   const auto newest = resolve(controller_.keeper().newest().document, *config_.get());
   writers_.want(current, newest ? newest.value().config.sinks : current);
+}
+
+void ModuleLoading::discover(const config::Document& next, const std::set<std::string>& modules,
+                             std::function<void(application::Discovery)> done) {
+  discover_types({*config_.get(), controller_.keeper().newest(), files_, runtime_, file_thread_}, next,
+                 modules, std::move(done));
 }
 
 void ModuleLoading::check(application::Candidate candidate,
@@ -171,6 +188,7 @@ application::RunningTypes ModuleLoading::running_types() const {
   for (const management::ModuleInfo& module : runtime_.list()) {
     for (const std::string& name : module.types) {
       application::RunningType& type = types[name] = {module.id};
+      type.has_state = runtime_.has_state(name);
       const auto open = options_.types.types->find(name);
       if (!open) continue;
       type.shards = open->shard_count;

@@ -83,6 +83,8 @@ class ModuleLoading final : private application::Environment {
                 std::function<void(Result<application::Identity>)> done) override {
     files_.identify(module, std::move(done));
   }
+  void discover(const config::Document& next, const std::set<std::string>& modules,
+                std::function<void(application::Discovery)> done) override;
   void obtain_file(const std::string& sha256, std::function<void(Result<void>)> done) override {
     files_.obtain(sha256, std::move(done));
   }

@@ -93,6 +93,7 @@ Result<Begun> ModuleRuntime::begin(const std::string& module, const Source& sour
   for (const auto& [type, why] : source.unresolved_types) {
     if (type_named(begun, type)) return error(ErrorCode::bad_config, why);
   }
+  if (source.check && begun.generation->id() == module) SHOAL_TRYV(source.check(begun));
   if (begun.generation->id() == module) return begun;
   return error(ErrorCode::refused, "{}the file contains module {}, not {}", modules::about_file(file.source),
                begun.generation->id(), module);

@@ -5,6 +5,7 @@
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -37,6 +38,7 @@ class ModuleRuntime : public deployment::Runtime {
     config::ModuleTable of_module;
     std::shared_ptr<const config::Config> config;  // of the last revision in which the file is the target
     std::map<std::string, std::string> unresolved_types;  // why this host cannot run each of them
+    std::function<Result<void>(const modules::Registry::Begun&)> check{};  // may be empty [any-thread]
   };
   // The referenced objects must outlive the ModuleRuntime, and the thread's jobs must end before the
   // ModuleRuntime is destroyed.
@@ -73,6 +75,12 @@ class ModuleRuntime : public deployment::Runtime {
   void set_growing_lags(const GrowingLags::Partitions& partitions);
   // Returns null if the file is not loaded.
   const modules::Registry::Begun* find(const deployment::File& file) const;
+  // Whether the type has state in any loaded generation.
+  bool has_state(const std::string& type) const {
+    return std::ranges::any_of(loaded_, [&](const Loaded& one) {
+      return one.signature.types.contains(type) && one.signature.types.at(type).has_state;
+    });
+  }
   // Names each generation that entities are waiting for, because it is not ready.
   void add_issues(management::Check& issues) const;
   // Names each sink that a loaded generation declares, and `config` lacks.

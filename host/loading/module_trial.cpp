@@ -26,6 +26,7 @@ namespace {
 // The arguments: shoal try-module COPY SOURCE ,MAPPED,MODULES, LOADED_COPY…
 constexpr std::string_view trial_word = "try-module";
 constexpr std::string_view rollback_trial_word = "try-module-again";
+constexpr std::string_view discovery_word = "try-module-types";
 constexpr std::size_t trial_arguments_min = 5;
 // The parent sends the settings, and the child its answer, each preceded by its length.
 
@@ -64,6 +65,8 @@ void trial_fields(Codec& codec, deployment::Signature::Type& type) {
   codec.number("state_version", type.state_version);
   codec.number("state_version_min", type.state_version_min);
   codec.flag("has_rows", type.has_rows);
+  codec.flag("has_state", type.has_state);
+  codec.flag("has_events", type.has_events);
   codec.set("handlers", type.handlers);
   codec.set("sinks", type.sinks);
   codec.map("messages", type.codecs);
@@ -90,6 +93,18 @@ void trial_fields(Codec& codec, TrialAnswer& answer) {
   codec.note("reason", answer.reason);
 }
 
+Result<modules::Registry::Begun> begin_in_child(const modules::ModuleFile& file,
+                                                const std::filesystem::path& copies,
+                                                const TrialSettings& read, int earlier_generations) {
+  // The generation is never destroyed, because a `deinit` that hangs is no reason to refuse it.
+  static modules::Registry registry({copies, {}, process::version});
+  for (; earlier_generations > 0; --earlier_generations)
+    SHOAL_TRYV(registry.begin_beside(file, read.of_module, read.config));
+  SHOAL_TRY(begun, registry.begin_beside(file, read.of_module, read.config));
+  SHOAL_TRYV(registry.add(begun));
+  return begun;
+}
+
 }  // namespace
 
 Result<TrialSettings> read_trial_settings(std::string_view settings) {
@@ -104,12 +119,7 @@ Result<modules::Registry::Begun> load_in_child(const modules::ModuleFile& file,
                                                const std::filesystem::path& copies, std::string_view settings,
                                                int earlier_generations) {
   SHOAL_TRY(read, read_trial_settings(settings));
-  // The generation is never destroyed, because a `deinit` that hangs is no reason to refuse it.
-  static modules::Registry registry({copies, {}, process::version});
-  for (; earlier_generations > 0; --earlier_generations)
-    SHOAL_TRYV(registry.begin_beside(file, read.of_module, read.config));
-  SHOAL_TRY(begun, registry.begin_beside(file, read.of_module, read.config));
-  SHOAL_TRYV(registry.add(begun));
+  SHOAL_TRY(begun, begin_in_child(file, copies, read, earlier_generations));
   SHOAL_TRYV(check_fit(read.config, begun));
   return begun;
 }
@@ -127,6 +137,11 @@ Result<TriedModule> map_in_child(std::span<char*> arguments, std::string_view se
   file.source = arguments[3];
   const modules::Generation::Options options{
       modules::GenerationNumber{1}, copy.parent_path(), process::version, {}};
+  if (arguments[1] == discovery_word) {
+    SHOAL_TRY(read, read_trial_settings(settings));
+    SHOAL_TRY(begun, begin_in_child(file, copy.parent_path(), read, 0));
+    return TriedModule{"", "", signature_of(begun)};
+  }
   if (!settings.empty()) {
     SHOAL_TRY(begun,
               load_in_child(file, copy.parent_path(), settings, arguments[1] == rollback_trial_word ? 1 : 0));
@@ -180,9 +195,10 @@ std::string trial_settings(const config::ModuleTable& of_module, const config::D
 }
 
 Result<TriedModule> try_module(const Trial& trial) {
-  std::vector<std::string> arguments{"shoal",
-                                     std::string(trial.is_rollback ? rollback_trial_word : trial_word),
-                                     trial.copy, trial.source, ","};
+  const std::string_view word = trial.is_discovery  ? discovery_word
+                                : trial.is_rollback ? rollback_trial_word
+                                                    : trial_word;
+  std::vector<std::string> arguments{"shoal", std::string(word), trial.copy, trial.source, ","};
   for (const std::string& module : trial.mapped_modules) arguments.back() += module + ",";
   arguments.insert(arguments.end(), trial.loaded_copies.begin(), trial.loaded_copies.end());
   const auto started = process::ChildProcess::start("/proc/self/exe", std::move(arguments));
@@ -227,7 +243,9 @@ void suppress_core_dumps() {
 
 void try_module_if_asked(int argument_count, char** arguments) {
   const std::span all(arguments, static_cast<std::size_t>(argument_count));
-  if (all.size() < trial_arguments_min || (all[1] != trial_word && all[1] != rollback_trial_word)) return;
+  if (all.size() < trial_arguments_min ||
+      (all[1] != trial_word && all[1] != rollback_trial_word && all[1] != discovery_word))
+    return;
   suppress_core_dumps();
   std::string input;
   while (!unframed(input)) {

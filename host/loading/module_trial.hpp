@@ -28,7 +28,8 @@ struct Trial {
   std::vector<std::string> mapped_modules;
   std::string settings{};  // empty, or the result of `trial_settings`
   std::int64_t load_timeout_ms = 30'000;
-  bool is_rollback = false;  // a generation with these settings is initialized and ended first
+  bool is_rollback = false;   // a generation with these settings is initialized and ended first
+  bool is_discovery = false;  // the types are only listed, and not checked against the application
 };
 
 // Makes the child initialize the module with `of_module`, and check its types against the application.

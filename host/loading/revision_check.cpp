@@ -13,11 +13,13 @@
 #include "host/application/elements.hpp"
 #include "host/config/consistency.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
 #include "host/config/source_keys.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/kafka/topics.hpp"
+#include "host/loading/default_durability.hpp"
 #include "host/loading/module_fit.hpp"
 #include "host/loading/type_policies.hpp"
 #include "host/sources/fed_types.hpp"
@@ -56,6 +58,16 @@ void check_retention(kafka::TopicClient& client, const config::Sink& sink,
       sink.name, age_max.error().message));
 }
 
+// Whether `next` is the first to name the type, or to make it durable.
+bool gets_settings(const Document& current, const Document& next, const std::string& type) {
+  const auto rank_in = [&](const Document& document) {
+    const Document::Element* table = document.find(Document::Kind::type, type);
+    return std::pair(table != nullptr && application::is_durable(*table),
+                     application::types_in(document).contains(type));
+  };
+  return rank_in(next) > rank_in(current);
+}
+
 const char* start_text(const config::Source& source) {
   switch (source.start) {
     case config::Start::committed:
@@ -72,8 +84,7 @@ const char* start_text(const config::Source& source) {
 
 std::string new_type_text(const config::Config& config, const std::string& name,
                           const deployment::Signature::Type& type) {
-  if (is_unused(config, name, type))
-    return fmt::format("not started: a type with rows or alarms needs a table [types.{}]", name);
+  if (is_unused(config, name, type)) return "not started: a type with rows or alarms must be durable";
   const config::EntityType& settings = settings_of(config, name);
   if (settings.local) return "local: every host runs it for itself, and its state is not stored";
   const bool is_fed = has_source(config, name);
@@ -87,7 +98,10 @@ std::string new_type_text(const config::Config& config, const std::string& name,
   const std::string layout =
       settings.has_workers() ? shards + " with one worker each" : shards + " and " + partitioner;
   if (settings.durability == config::Durability::none)
-    return "not durable: its state is lost at each restart or move; " + layout;
+    return fmt::format("{}; {}{}",
+                       type.has_state ? "not durable: its state is lost at each restart or move"
+                                      : "not durable, and without state",
+                       layout, is_fed ? "; after a crash, its records, tells and emits can repeat" : "");
   return fmt::format("durable ({}); permanent: {}",
                      settings.durability == config::Durability::events ? "events" : "state", layout);
 }
@@ -222,13 +236,7 @@ Result<void> RevisionCheck::Work::check_partitioner(kafka::TopicClient& client, 
   if (topics.empty()) return success();
   SHOAL_TRY(keys, sources::sample_keys(config, type, topics));
   if (kafka::fitting_partitioners(keys).size() <= 1) return success();
-  verdict.problems.push_back(
-      fmt::format("topic {0} has too few keys to show how its producers map keys to partitions, and the "
-                  "durable type {1} cannot correct a guess: set types.{1}.partitioner to \"murmur2{2}\" "
-                  "for the Java client, Kafka Streams, Kafka Connect and Shoal, to \"crc32{2}\" for "
-                  "librdkafka (kcat, and Confluent's clients for Python, Go and .NET), or to \"fnv1a{2}\" "
-                  "for Sarama",
-                  topics.begin()->first, type, *suffix));
+  verdict.problems.push_back(sources::partitioner_demand(type, topics.begin()->first, *suffix));
   return success();
 }
 
@@ -496,8 +504,6 @@ void RevisionCheck::conclude(Work& work) const {
   if (work.setback && work.verdict.problems.empty())
     return work.done(error(ErrorCode::unavailable, work.setback->message));
   std::map<std::string, std::string> providers;  // by type
-  const std::set<std::string> types_in_current = application::types_in(work.current);
-  const std::set<std::string> types_in_revision = application::types_in(work.revision().document);
   bool knows_all_types = true;
   for (const Work::Module& module : work.modules) {
     knows_all_types = knows_all_types && module.signature;
@@ -506,6 +512,9 @@ void RevisionCheck::conclude(Work& work) const {
     if (module.replaced)
       add_losses(module.target, *module.replaced, *module.signature, module.failed_rollback, work.verdict);
     work.check_stored_data(module);
+    if (work.revision().cluster_version >= config::default_durability_version)
+      add_problems(check_durabilities(work.revision().document, work.config, *module.signature),
+                   work.verdict);
     // A host that has failed to load the module's current file cannot tell which types are new.
     const bool knows_former_types =
         module.replaced || work.current.find(Document::Kind::module, module.target.module) == nullptr;
@@ -513,7 +522,7 @@ void RevisionCheck::conclude(Work& work) const {
     for (const auto& [type, shown] : module.signature->types) {
       const auto running = work.types.find(type);
       const bool was_unused = running != work.types.end() && running->second.shards == 0 &&
-                              types_in_revision.contains(type) && !types_in_current.contains(type);
+                              gets_settings(work.current, work.revision().document, type);
       if (was_unused || (running == work.types.end() && may_add_types))
         work.verdict.new_types[type] = new_type_text(work.config, type, shown);
       const auto [provider, is_first] = providers.emplace(type, module.target.module);

@@ -13,8 +13,8 @@ namespace shoal::control {
 // or if the hash of the type's name collides with that of another durable type.
 Result<engine::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type);
 
-// Whether the type cannot run with the default settings, and the application has neither a table nor a source
-// for it. Such a type is loaded with its module, but is not opened.
+// Whether the type cannot run without a log, and the application gives it neither a log nor a source. Such a
+// type is loaded with its module, but is not opened.
 bool is_unused(const config::Config& config, const std::string& type, bool needs_settings);
 bool is_unused(const config::Config& config, const modules::EntityType& type);
 // Fails unless each used type of a module fits its settings. A module whose types are all unused fails too.

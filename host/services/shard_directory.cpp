@@ -173,8 +173,8 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
     if (const auto loaded = options_.loading->registry().find_type(type);
         loaded && is_unused(*options_.config->get(), *loaded)) {
       return error(ErrorCode::not_found,
-                   "type {0} has rows or alarms, and so needs settings: add [types.{0}] with a durability to "
-                   "the application",
+                   "type {0} has rows or alarms, and so needs a log: give it a durability in "
+                   "[types.{0}] of the application",
                    type);
     }
     if (is_withdrawn(type) ||

@@ -9,12 +9,16 @@
 #include <vector>
 
 #include "host/application/disk_revisions.hpp"
+#include "host/application/elements.hpp"
 #include "host/config/memory_budget.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
+#include "host/loading/default_durability.hpp"
+#include "host/loading/module_fit.hpp"
 #include "host/loading/revision_check.hpp"
 #include "host/loading/type_policies.hpp"
 #include "host/modules/module_directories.hpp"
@@ -118,7 +122,29 @@ void check_source(const config::Config& config, const config::Source& source,
       source.name, source.type));
 }
 
-void check_modules(const config::Config& config, const Journal& journal, process::Problems& problems) {
+bool has_stored_application(const config::Config& config) {
+  const auto saved = application::DiskRevisions::open(process::revisions_directory(config));
+  return saved && !saved.value().history().empty();
+}
+
+// The types get their default durabilities. Only a first start is refused because of them, since a stored
+// application keeps its own.
+void choose_durabilities(const config::Document& file, const modules::Registry::Types& types,
+                         config::Config& config, process::Problems& problems) {
+  for (const auto& type : types) {
+    const std::string& name = type->name;
+    const config::Document::Element* table = file.find(config::Document::Kind::type, name);
+    if (table != nullptr && application::has_durability(*table)) continue;
+    const application::DefaultDurability implied = default_durability(config, name, signature_of(*type));
+    if (!implied.refusal.empty() && !has_stored_application(config)) problems.add(implied.refusal);
+    if (implied.durability.empty()) continue;
+    config::add_settings(config, name).durability =
+        implied.durability == "events" ? config::Durability::events : config::Durability::state;
+  }
+}
+
+void check_modules(config::Config config, const config::Document& file, const Journal& journal,
+                   process::Problems& problems) {
   const auto copies = modules::TemporaryDirectory::make();
   if (!copies) return problems.add(copies);
   modules::Registry registry({copies.value().path(), {}, process::version, "TMPDIR", log_names(config)});
@@ -132,7 +158,9 @@ void check_modules(const config::Config& config, const Journal& journal, process
     are_loaded = are_loaded && loaded;
     if (!loaded) continue;
     offsets.add(loaded.value());
-    for (const auto& type : registry.types_of(*loaded.value())) check_type(config, journal, *type, problems);
+    const modules::Registry::Types types = registry.types_of(*loaded.value());
+    choose_durabilities(file, types, config, problems);
+    for (const auto& type : types) check_type(config, journal, *type, problems);
   }
   if (!are_loaded) return;  // the failed module may provide a missing type or offset store
   check_stored_logs(config, journal, registry.type_names(), problems);
@@ -151,7 +179,7 @@ Result<void> check_with_journal(const config::Config& config, const std::string&
   return check_type_log(config, journal, type);
 }
 
-Result<void> check_start(const config::Config& config) {
+Result<void> check_start(const config::Config& config, const config::Document& file) {
   process::Problems problems;
   check_kafka(config, problems);
   problems.add(config::MemoryBudget(config, memory_limit(config.node)).check());
@@ -166,7 +194,7 @@ Result<void> check_start(const config::Config& config) {
   SHOAL_TRY(journal, open_journal(config, JournalUser::check));
   check_port_and_journal(config, *journal, problems);
   check_cluster(config, problems);
-  check_modules(config, *journal, problems);
+  check_modules(config, file, *journal, problems);
   return problems.result();
 }
 

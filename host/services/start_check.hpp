@@ -11,12 +11,14 @@
 #include <string>
 
 #include "host/config/config.hpp"
+#include "host/config/document.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::control {
 
-// The error is bad_config, with one line per problem. Requires: the configuration has loaded without errors.
-Result<void> check_start(const config::Config& config);
+// `file` is the application in the host's file. The error is bad_config, with one line per problem.
+// Requires: the configuration has loaded without errors.
+Result<void> check_start(const config::Config& config, const config::Document& file);
 
 class Journal;
 

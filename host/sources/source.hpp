@@ -130,6 +130,7 @@ struct Source {
   StartSearch start_search;
   TopicHistory history;
   engine::MessageNumber message;
+  bool has_state = true;          // whether its type has, in the generation with which it opened
   Clock::time_point refresh_due;  // when the topic patterns will be matched again
   engine::SourceOutline outline;  // as the lanes have it
   std::int64_t counted_ns = 0;    // see SourceOutline

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "host/modules/type_state.hpp"
 #include "host/sources/source_message.hpp"
 #include "host/sources/source_outline.hpp"
 
@@ -39,6 +40,8 @@ void SourceOpener::try_to_open(Source& source, std::uint64_t random) {
 Result<void> SourceOpener::open(Source& source) {
   const config::Source& config = *source.config;
   SHOAL_TRY(message, parts_.types.require_message(source));
+  SHOAL_TRY(generation, parts_.types.require_generation(config.type));
+  source.has_state = modules::has_state(*generation);
   SHOAL_TRYV(parts_.finder.find_topics(source));
   SHOAL_TRY(counts, parts_.finder.partition_counts(source));
   SHOAL_TRY(shard_count, parts_.shards.shards_for(source, counts));

@@ -94,6 +94,7 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
                         question, start == config::Start::time ? times_timeout : request_timeout));
   const bool is_durable = of.is_durable();
   const bool asks_journal = is_durable && source.lost_journal == "hold";
+  const bool is_newly_durable = std::ranges::count(of.snapshot->newly_durable, source.type) > 0;
   std::vector<Beginning> all;
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const std::optional<Offset> committed = starts[i].committed;
@@ -103,11 +104,14 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
       one.start = seek->second;
       continue;
     }
+    // Without a state, a type needs no earlier record. Only a lost log could have held unsent outputs.
+    const bool has_lost_nothing = !of.has_state && (is_newly_durable || !read_commit_note(starts[i].note));
     if (source.joins_group()) {
       // Another member may have had the partition, so `start` applies only if no offset is stored, and only
       // a Shoal host's commit shows that a journal was lost.
       if (own[i] || committed) one.floor = one.start = own[i] ? *own[i] : *committed;
-      if (asks_journal && !own[i] && committed > Offset{0} && read_commit_note(starts[i].note))
+      if (asks_journal && !has_lost_nothing && !own[i] && committed > Offset{0} &&
+          read_commit_note(starts[i].note))
         one.lost_reason = lost_reason(source, *committed);
       continue;
     }
@@ -116,11 +120,11 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
     // `latest` overrides another program's offsets, but is no consent to the loss of a host's journal.
     const bool resumes =
         start == config::Start::committed || (start == config::Start::latest && !one.is_reset);
-    if (asks_journal && resumes && !own[i] && *committed > Offset{0})
+    if (asks_journal && resumes && !has_lost_nothing && !own[i] && *committed > Offset{0})
       one.lost_reason = lost_reason(source, *committed);
     // Another member may have read up to the committed offset and then died. For a durable type, the shard's
     // log has the position instead.
-    if (ctx_.is_in_cluster() && !is_durable) one.start = *committed;
+    if (is_durable ? is_newly_durable && !of.has_state : ctx_.is_in_cluster()) one.start = *committed;
   }
   return all;
 }

@@ -172,6 +172,26 @@ class PreviousRelease(unittest.TestCase):
         stated = re.findall(r"`(shoal_\w+)` (\d+)", (samples.ROOT / "sdk/ABI.md").read_text("utf-8"))
         self.assertEqual(least, {name: int(size) for name, size in stated})
 
+    def test_an_application_keeps_its_defaults_through_the_raise(self):
+        samples.environment.activate()
+        for release in RECENT:
+            with SampleHost() as host:
+                samples.unpack(release, "journal", host)
+                host.takes_defaults = True
+                samples.environment.pack(samples.FOLDER.with_name("tally.py"), host.folder)
+                modules = [*samples.APPLICATION["modules"], {"path": "tally.shoal"}]
+                application = {**samples.APPLICATION, "modules": modules}
+                plan = host.start_ready().apply(application)
+                self.assertRegex(plan, "total +not durable")
+                self.assertEqual(0, host.shoal("cluster", "raise-version", samples.VERSION)[0])
+                self.assertIn(
+                    '[types.total]\ndurability = "none"', host.shoal("app", "show", "--document")[1]
+                )
+                self.assertEqual(0, host.stop())
+                plan = host.start_ready().apply(application, "--allow", "reset")
+                self.assertRegex(plan, "total +durability none -> state")
+                self.assertRegex(plan, r"tally .*durable \(state\)")
+
     def test_its_module_runs(self):
         for release in RECENT:
             with SampleHost(samples.APPLICATION) as host:

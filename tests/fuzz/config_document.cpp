@@ -1,5 +1,6 @@
 // An application's file. The document of a valid one can be written, read again and resolved.
 #include "host/config/document_text.hpp"
+#include "host/config/needed_logs.hpp"
 #include "target.hpp"
 
 namespace shoal::fuzz {
@@ -19,7 +20,7 @@ void run(std::string_view input) {
   host.cluster.seeds = {"127.0.0.1:25520"};
   host.journal.mode = "on";
   host.values = {{"a", "1"}};
-  const auto resolved = config::resolve(document.value(), host);
+  const auto resolved = config::resolve(config::with_needed_logs(document.value()), host);
   require(resolved.has_value(), resolved ? "" : resolved.error().message);
 }
 

@@ -119,7 +119,9 @@ class ChangingOutputs(HostCase):
         file = host.folder / "shoal.toml"
         node = tomllib.loads(file.read_text(encoding="utf-8"))["node"]
         consents = {"allow": ["remove=alerts"]}
-        file.write_text(toml({"node": node, "application": consents, **tables}), encoding="utf-8")
+        file.write_text(
+            toml({"node": node, "application": consents, **host.completed(tables)}), encoding="utf-8"
+        )
         for topic in (out, letters):
             topics.alter(self.bootstrap, topic, {"max.message.bytes": "1000000"})
         topics.wait_applied(self.bootstrap)

@@ -32,6 +32,7 @@ TYPES = {
     "distributed-data": "distributed-data distributed-data-key",
     "durable": "account register",
     "echo": "echo",
+    "endless_schema": "endless_schema",
     "enrich": "enrich aircraft",
     "entries": "desk relay book",
     "everything": "everything",

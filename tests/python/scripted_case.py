@@ -23,6 +23,7 @@ def bundle(source=SOURCE, *, name="scripted", files=None):
 
 def make_host(path, tables=None, *, turn_timeout="5m", lanes=1):
     own = {"modules": [{"path": path, "config": {"turn_timeout": turn_timeout}}], "types.script": DURABLE}
+    own["types.waiter"] = {"durability": "none"}  # it has state, and blocks
     own["journal"] = {"lease": "100ms", "log": "file"}
     host = Host(own | (tables or {}), lanes, accept_modules=True)
     host.enter = lambda: resource.setrlimit(resource.RLIMIT_CORE, (0, 0))

@@ -58,6 +58,7 @@ class Python(ScriptedCase):
         renamed = bundle(ACCOUNT.format("Wallet", "Value = str"))
         self.shoal("module", "load", renamed, "--allow", "drop-type")
         self.assertEqual(0, self.host.stop())
+        self.assertEqual(0, self.host.run_with_configuration("journal", "delete", "wallet", "--yes")[0])
         file = self.host.folder / "shoal.toml"
         table = '[types.wallet]\nrenamed_from = "account"'
         file.write_text(file.read_text(encoding="utf-8").replace("[types.account]", table), encoding="utf-8")

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "host/config/needed_logs.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/features/backup/bookmarks.hpp"
 #include "host/features/backup/export_files.hpp"
@@ -161,7 +162,15 @@ Result<ImportedApplication> application_after(const config::Loaded& loaded, cons
     manifest.revision.reset();
   }
   SHOAL_TRY(stored, history_in(options.directory, manifest));
-  if (stored.history.empty()) return ImportedApplication{loaded.config};
+  if (stored.history.empty()) {
+    config::Config config = loaded.config;
+    for (const journal::JournalType& type : manifest.types) {
+      const bool may_be_default = !config.modules.empty() && type.name != journal::application_type &&
+                                  type_of_log(config, type.name) == nullptr;
+      if (may_be_default) assume_durable(config, loaded.document, type.name);
+    }
+    return ImportedApplication{std::move(config)};
+  }
   SHOAL_TRY(keys, application::read_keys(loaded.config.node.module_key_file));
   if (!keys.empty() && !is_authentic(stored, keys)) {
     keys.clear();

@@ -5,6 +5,8 @@
 
 #include "host/application/changes.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
+#include "host/config/needed_logs.hpp"
 #include "host/deployment/shape_catalog.hpp"
 #include "host/features/backup/export_files.hpp"
 #include "host/storage/revision_log.hpp"
@@ -99,8 +101,9 @@ Result<config::Config> config_with(const Document& document, const config::HostC
 Document document_after_start(const application::Revision& revision, const application::AcceptedFile& file) {
   const application::AcceptedFile accepted = revision.file.value_or(application::AcceptedFile{});
   if (file.document.elements.empty() || file.version < accepted.version) return revision.document;
-  return application::merged(revision.document, without_modules(accepted.document),
-                             without_modules(file.document));
+  return config::with_needed_logs(
+      application::merged(revision.document, without_modules(accepted.document),
+                          without_modules(config::with_defaults_of(file.document, accepted.document))));
 }
 
 }  // namespace shoal::backup

@@ -68,7 +68,7 @@ class EditLoop(unittest.TestCase):
 
     def check_a_saved_configuration(self):
         file = self.loop.project / "app.toml"
-        text = file.read_text(encoding="utf-8")
+        text = file.read_text(encoding="utf-8") + "[types.counter]\n"
         file.write_text(text + "no_such_key = 1\n", encoding="utf-8")
         self.expect("^configuration: refused$")
         file.write_text(text + 'passivate_after = "10m"\n', encoding="utf-8")

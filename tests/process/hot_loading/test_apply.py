@@ -204,7 +204,8 @@ class Apply(TallyCase):
         host.apply({**self.application("2 spare"), **spare})
         self.ask(host, "a", "add", {"by": 1}, "spare")
         consent = ("--allow", "remove=spare")
-        self.refuse(host, self.application("3 spare"), "would start empty", options=consent)
+        volatile = {**self.application("3 spare"), "types.spare": {"durability": "none", "shards": 1}}
+        self.refuse(host, volatile, "its log would be abandoned", options=consent)
         code, out, err = host.shoal("app", "rollback", "--yes", *consent)
         self.assertEqual(0, code, out + err)
         self.assertEqual(404, host.ask("spare", "a", "look")[0])

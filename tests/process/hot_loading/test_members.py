@@ -219,7 +219,7 @@ class HostFiles(ClusterCase):
             host.wait_members(dict.fromkeys("abc", "Up"))
 
         resharded = {"durability": "state", "shards": 3}
-        for table, text in (resharded, "set shards = 6"), ({}, "would start empty"):
+        for table, text in (resharded, "set shards = 6"), ({"durability": "none"}, "would be abandoned"):
             self.assertIn(text, c.apply(self.application("2") | {"types.tally": table}, code=1))
         self.assertIn("needs --allow dead-letters", c.apply(self.application("2 no-add"), code=1))
         plan = c.apply(self.application("2 spare"))

@@ -14,7 +14,7 @@ from tally_case import LONG, ROUTE, TEST_MODULES, Host, TallyCase
 
 class Refusals(TallyCase):
     def test_each_loss_has_to_be_allowed_by_its_name(self):
-        host = self.start("1 spare", "none")
+        host = self.start(tables={**self.tables("1 spare", "none"), "types.spare": {"durability": "none"}})
         self.assert_all(host, 1, "1 spare")
         losses = {
             "one-way": "2 cents one-way spare",

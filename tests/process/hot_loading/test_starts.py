@@ -67,7 +67,8 @@ class Starts(TallyCase):
         self.assert_all(host.start_ready(), 2, "2")
 
     def lose_the_deployed_file(self):
-        host = self.start(tables={"modules": [{"path": self.file("1")}]})  # without a journal
+        tables = {"modules": [{"path": self.file("1")}], "types.tally": {"durability": "none"}}
+        host = self.start(tables=tables)  # without a journal
         self.load(host, "2")
         sha256 = self.lose_the_copies(host)
         self.assertIn(sha256, self.wait_runs(host.start(), "missing", "2")["members"][0]["error"])

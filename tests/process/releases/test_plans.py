@@ -12,9 +12,9 @@ class Plans(DepotCase):
         plan = host.apply(application(clerk={"durability": "state"}))
         self.assertRegex(plan, r"type +clerk +durable \(state\); permanent: 64 shards and .* murmur2")
         self.assertRegex(plan, r"\+ type +caller +not durable: its state is lost at each restart or move")
-        self.assertRegex(plan, r"\+ type +depot +not started: .* \[types.depot\]")
+        self.assertRegex(plan, r"\+ type +depot +not started: .* must be durable")
         self.assertEqual({1}, self.count_all(host))
-        self.assertIn("add [types.depot]", self.shoal(host, "ask", "depot", "a", "deliver", code=1))
+        self.assertIn("durability in [types.depot]", self.shoal(host, "ask", "depot", "a", "deliver", code=1))
         self.shoal(host, "why")
 
         plan = host.apply(application(clerk={"durability": "state"}, depot=DURABLE))

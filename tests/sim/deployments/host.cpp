@@ -171,6 +171,14 @@ void Host::identify(const Document::Element& module, std::function<void(Result<I
   });
 }
 
+// No sample is durable by default.
+void Host::discover(const Document&, const std::set<std::string>& modules,
+                    std::function<void(application::Discovery)> done) {
+  application::Discovery discovery;
+  for (const std::string& module : modules) discovery[module];
+  links.later([discovery, done = std::move(done)] { done(discovery); });
+}
+
 void Host::obtain_file(const std::string& sha256, Done done) {
   if (!cluster_.uploads || disk.copies.contains(sha256))
     return links.later([done = std::move(done)] { done(success()); });

@@ -37,6 +37,8 @@ class Host final : public Environment, public Runtime, public Store {
 
   void read_own_file(std::function<void(OwnFile)> done) override;
   void identify(const Document::Element& module, std::function<void(Result<Identity>)> done) override;
+  void discover(const Document& next, const std::set<std::string>& modules,
+                std::function<void(application::Discovery)> done) override;
   void obtain_file(const std::string& sha256, Done done) override;
   void check(Candidate candidate, std::function<void(Result<Verdict>)> done) override;
   void run(const Wanted& wanted) override;

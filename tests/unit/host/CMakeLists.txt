@@ -71,8 +71,8 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
 target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURCE_DIR}/configs/shoal.service")
 
 shoal_test(unit_host_drafts LABEL unit
-  SOURCES application/draft_test.cpp application/host_file_test.cpp application/lifecycle_test.cpp
-          application/versions_test.cpp
+  SOURCES application/defaults_test.cpp application/draft_test.cpp application/host_file_test.cpp
+          application/lifecycle_test.cpp application/versions_test.cpp
   LINKS shoal_application)
 
 shoal_test(unit_child_process LABEL unit SOURCES process/child_process_test.cpp LINKS shoal_child_process)

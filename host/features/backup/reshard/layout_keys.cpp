@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/config/document_elements.hpp"
 #include "host/features/backup/stored_application.hpp"
 #include "journal/application_type.hpp"
 
@@ -23,18 +24,6 @@ constexpr std::array layout_key_names{"shards", "partitioner", "id_separator"};
 std::string type_key(const Document& document, const std::string& type, const std::string& key) {
   const Document::Element* element = document.find(Document::Kind::type, type);
   return element != nullptr && element->keys.contains(key) ? element->keys.at(key) : "";
-}
-
-void set_type_key(Document& document, const std::string& type, const std::string& key,
-                  const std::string& value) {
-  auto element = std::ranges::find_if(document.elements, [&type](const Document::Element& one) {
-    return one.kind > Document::Kind::type || (one.kind == Document::Kind::type && one.name >= type);
-  });
-  if (document.find(Document::Kind::type, type) == nullptr)
-    element = document.elements.insert(element, {Document::Kind::type, type});
-  element->keys[key] = value;
-  if (value.empty()) element->keys.erase(key);
-  if (element->keys.empty()) document.elements.erase(element);
 }
 
 bool is_assigned(const config::Loaded& loaded, const std::string& type, const char* key) {

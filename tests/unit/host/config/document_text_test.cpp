@@ -62,7 +62,7 @@ start = "committed"
 commit_records = 100000
 commit_interval = "2000ms"
 [types.z]
-durability = "none"
+local = false
 config = {}
 [types.a]
 shards = 0x40
@@ -116,7 +116,8 @@ TEST(Document, RefusesWhatIsNotAnApplication) {
   EXPECT_THAT(document_refusal("values.db = 'x'"), HasSubstr("move it to each host's own file"));
   EXPECT_THAT(document_refusal("application.version = 2"), HasSubstr("pass consents with --allow"));
   EXPECT_THAT(document_refusal("types.a.shard = 2"), HasSubstr("did you mean 'types.a.shards'?"));
-  EXPECT_THAT(document_refusal("types.a.standbys = 2"), HasSubstr("requires a log to read"));
+  EXPECT_THAT(document_refusal("types.a = {standbys = 2, durability = 'none'}"),
+              HasSubstr("requires a log to read"));
   EXPECT_THAT(document_refusal(source_of_a + source_of_a), HasSubstr("source 'in' is defined twice"));
   EXPECT_THAT(document_refusal("modules = [{path = 'a.so'}, {path = './a.so'}]"), HasSubstr("defined twice"));
   EXPECT_THAT(document_refusal("modules = [{path = 'a.so', sha256 = 'abc'}]"), HasSubstr("must be 64 of"));

@@ -335,18 +335,18 @@ TEST_F(LoaderTest, ATypeMayRememberItsEntities) {
 TEST_F(LoaderTest, OnlyDurableEntitiesExpire) {
   write("[types.a]\ndurability = \"state\"\nerase_after = \"365d\"\n");
   EXPECT_EQ(load_good().types.at(0).erase_after, "365d");
-  write("[types.a]\nerase_after = \"30d\"\n");
+  write("[types.a]\ndurability = 'none'\nerase_after = \"30d\"\n");
   EXPECT_THAT(load_bad(), HasSubstr("types.a.erase_after requires a durable type: set types.a.durability"));
 }
 
 TEST_F(LoaderTest, WhatNothingKeepsIsNotRemembered) {
-  write("[types.a]\nremember_entities = true\n");
+  write("[types.a]\ndurability = 'none'\nremember_entities = true\n");
   EXPECT_THAT(load_bad(), HasSubstr("types.a.remember_entities requires a durable type: set "
                                     "types.a.durability to \"state\" or \"events\""));
 }
 
 TEST_F(LoaderTest, StandbysNeedALog) {
-  write("[types.a]\nstandbys = 1\n");
+  write("[types.a]\ndurability = 'none'\nstandbys = 1\n");
   EXPECT_THAT(load_bad(), HasSubstr("types.a.standbys requires a log to read: set types.a.durability"));
 }
 

@@ -36,6 +36,13 @@ TEST(PipelineConsistency, TimesFromMessagesTurnOffTheOrderByTimestampUnlessItIsG
   EXPECT_EQ(order(fed_by("s", "a", "time = 'timestamp'\nlateness = '0s'\nidle_after = '1m'")), "timestamp");
 }
 
+TEST(PipelineConsistency, EventTimeImpliesALog) {
+  const auto loaded = load_with_stage(fed_by("s", "b") + "[types.c]\nupstream = ['b']");
+  ASSERT_TRUE(loaded) << loaded.error().message;
+  for (const EntityType& type : loaded.value().config.types) EXPECT_EQ(type.durability, Durability::state);
+  EXPECT_EQ(loaded.value().document.find(Document::Kind::type, "b"), nullptr) << "its module may have events";
+}
+
 TEST(PipelineConsistency, NamesTheKeyToChange) {
   const std::string timed = fed_by("s", "a");
   const std::pair<std::string, const char*> cases[] = {
@@ -47,8 +54,8 @@ TEST(PipelineConsistency, NamesTheKeyToChange) {
       {fed_by("s", "a", "lateness = '-1s'"), "must be a duration"},
       {fed_by("s", "a", "idle_after = '0s'"), "from \"1s\""},
       {timed + "assignment = 'group'", "remove assignment"},
-      {fed_by("s", "b"), "types.b.durability"},
-      {timed + "[types.b]\nupstream = ['a']", "types.b.durability"},
+      {fed_by("s", "b") + "[types.b]\ndurability = 'none'", "types.b.durability"},
+      {timed + "[types.b]\ndurability = 'none'\nupstream = ['a']", "types.b.durability"},
       {timed + fed_by("t", "a", ""), "'t' has no `time`"},
       {timed + stage("b", "'a'") + fed_by("t", "b", ""), "'t' has no `time`"},
       {stage("b", "'x'"), "types.b.upstream names x, which is unknown"},

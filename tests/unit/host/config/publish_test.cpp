@@ -19,7 +19,7 @@ std::string problem_of_publishing(const std::string& text) {
 }
 
 TEST(Publish, NeedsAJournalAndASinkThatTheTypeDoesNotRead) {
-  EXPECT_THAT(problem_of_publishing("types.a = {publish = 'out'}"),
+  EXPECT_THAT(problem_of_publishing("types.a = {publish = 'out', durability = 'none'}"),
               testing::HasSubstr("types.a.publish requires a journal: set types.a.durability"));
   EXPECT_THAT(problem_of_publishing("types.a = {publish = 'events', durability = 'state'}"),
               testing::HasSubstr("add a [[sinks]] table with name = \"events\""));

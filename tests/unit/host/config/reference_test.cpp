@@ -197,7 +197,7 @@ TEST(AircraftConfig, IsTheDemos) {
   EXPECT_EQ(config.modules[0].path, root / "build/release/modules/aircraft.so");
   EXPECT_TRUE(config.node.accept_modules);
   ASSERT_EQ(config.types.size(), 1U);
-  EXPECT_EQ(config.types[0].durability, config::Durability::state);
+  EXPECT_EQ(config.journal.mode, "on");
   ASSERT_EQ(config.sources.size(), 1U);
   EXPECT_THAT(config.sources[0].topics, testing::ElementsAre("flights"));
   EXPECT_EQ(config.sources[0].type, "aircraft");

@@ -94,7 +94,7 @@ TEST(Reload, TakesOverTheSecretsOfTheFilesApplication) {
 }
 
 TEST(Reload, KeepsTheResolvedJournalMode) {
-  Loaded running = loaded("[types.a]\n");
+  Loaded running = loaded("types.a.durability = 'none'");
   EXPECT_THAT(apply_reload(running, loaded("types.a.durability = 'state'")).needs_restart, IsEmpty());
   EXPECT_THAT(apply_reload(running, loaded("journal.mode = 'on'")).needs_restart,
               ElementsAre("journal.mode"));

@@ -18,7 +18,7 @@ Result<Loaded> load_with_model(const std::string& text) {
 
 TEST(ReplicaConsistency, NamesTheKeyToChange) {
   const std::pair<const char*, const char*> cases[] = {
-      {"types.a = {replicated = true}", "types.a.durability"},
+      {"types.a = {replicated = true, durability = 'none'}", "types.a.durability"},
       {"types.a = {replicated = true, durability = 'events'}", "types.a.durability"},
       {"types.a = {replicated = true, durability = 'state', reads = ['model']}", "types.a.reads"},
       {"types.a = {reads = ['b']}", "types.b.replicated"},

@@ -44,7 +44,8 @@ TEST(SourceConsistency, OnlyDurableEntitiesOutsideAGroupCanForward) {
   const std::string key = "misplaced_records = 'forward'\n";
   const std::string durable = "[types.aircraft]\ndurability = 'state'\n";
   EXPECT_EQ(good(key + durable).misplaced_records, MisplacedRecords::forward);
-  EXPECT_THAT(bad(source("a", key)), HasSubstr("set types.aircraft.durability"));
+  EXPECT_THAT(bad(source("a", key + "[types.aircraft]\ndurability = 'none'")),
+              HasSubstr("set types.aircraft.durability"));
   EXPECT_THAT(bad(source("a", key + "assignment = 'group'") + durable), HasSubstr("one of the two keys"));
   EXPECT_THAT(bad(source("a", key + durable + "workers = 2")), HasSubstr("by their partition"));
 }
@@ -53,7 +54,8 @@ TEST(SourceConsistency, ScatteredRecordsNeedForwarding) {
   const std::string durable = "[types.aircraft]\ndurability = 'state'\n";
   for (const std::string key : {"id = 'message'\n", "key_format = 'registry'\n", "key_format = 'json'\n"}) {
     good(key + durable);
-    EXPECT_THAT(bad(source("a", key)), HasSubstr("set types.aircraft.durability"));
+    EXPECT_THAT(bad(source("a", key + "[types.aircraft]\ndurability = 'none'")),
+                HasSubstr("set types.aircraft.durability"));
     EXPECT_THAT(bad(source("a", key + "assignment = 'group'") + durable), HasSubstr("remove assignment"));
     EXPECT_THAT(bad(source("a", key + "misplaced_records = 'refuse'") + durable), HasSubstr("\"forward\""));
     EXPECT_THAT(bad(source("a", key + "[types.aircraft]\nworkers = 2")), HasSubstr("by their partition"));

@@ -34,7 +34,11 @@ TEST(JournalMode, FollowsTheFile) {
   EXPECT_EQ(mode_of(seeds_line), "off");
   EXPECT_EQ(mode_of(seeds_line + kafka_log_lines), "on");
   EXPECT_EQ(mode_of(seeds_line + "journal.directory = 'j'"), "on");
-  EXPECT_EQ(mode_of(kafka_log_lines + "[[modules]]\npath = 'a.so'"), "off");
+  EXPECT_EQ(mode_of(kafka_log_lines + "[[modules]]\npath = 'a.so'"), "on");
+  EXPECT_EQ(mode_of("types.a.shards = 2"), "on");
+  EXPECT_EQ(mode_of("types.a.durability = 'none'"), "off");
+  EXPECT_EQ(mode_of(seeds_line + "types.a.shards = 2"), "off");
+  EXPECT_EQ(mode_of(seeds_line + kafka_log_lines + "types.a.role = 'backend'"), "gateway");
   EXPECT_EQ(mode_of(seeds_line + durable_line), "on");
   EXPECT_EQ(mode_of(seeds_line + durable_line + "types.a.role = 'backend'"), "gateway");
   EXPECT_EQ(mode_of("journal.mode = 'on'\n[[modules]]\npath = 'a.so'"), "on");

@@ -54,7 +54,7 @@ class StartCheck : public testing::Test {
 
   // A line for each; empty where a host would start.
   std::string problems() {
-    const auto checked = check_start(config_);
+    const auto checked = check_start(config_, file_);
     if (checked) return "";
     EXPECT_EQ(checked.error().code, ErrorCode::bad_config);
     return checked.error().message;
@@ -62,6 +62,7 @@ class StartCheck : public testing::Test {
 
   tests::TestDirectory directory_;
   config::Config config_;
+  config::Document file_{{{config::Document::Kind::type, "account", {{"durability", R"("none")"}}}}};
 };
 
 TEST_F(StartCheck, AGoodConfigurationPassesBesideItsHostAndLeavesNothing) {

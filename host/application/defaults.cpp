@@ -1,0 +1,169 @@
+#include "host/application/defaults.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "host/application/elements.hpp"
+#include "host/config/document_elements.hpp"
+#include "host/config/former_defaults.hpp"
+#include "host/config/needed_logs.hpp"
+
+namespace shoal::application {
+namespace {
+
+using config::Document;
+using Element = Document::Element;
+using Kind = Document::Kind;
+
+const Element* durable_table(const Document& document, const std::string& type) {
+  const Element* table = document.find(Kind::type, type);
+  return table != nullptr && is_durable(*table) ? table : nullptr;
+}
+
+const DefaultDurability* find_default(const Discovery& discovery, const std::string& type) {
+  for (const auto& [module, types] : discovery) {
+    if (const auto found = types.find(type); found != types.end()) return &found->second;
+  }
+  return nullptr;
+}
+
+// Whether a module of `next` that could not be initialized may provide the type.
+bool may_be_provided(const Basis& basis, const Document& next, const Discovery& discovery,
+                     const std::string& type) {
+  const auto running = basis.types.find(type);
+  return std::ranges::any_of(next.elements, [&](const Element& module) {
+    return module.kind == Kind::module && !discovery.contains(module.name) &&
+           (running == basis.types.end() || running->second.module == module.name);
+  });
+}
+
+// The source's partitions would be held, because its group is ahead of the type's new log.
+const Element* find_source_ahead(const Document& newest, const Document& next, const std::string& type) {
+  const auto found = std::ranges::find_if(next.elements, [&](const Element& source) {
+    const Element* before = source.kind == Kind::source ? newest.find(Kind::source, source.name) : nullptr;
+    if (before == nullptr || type_of(*before) != type || type_of(source) != type) return false;
+    const std::string start = text_of(source, "start");
+    return text_of(source, "offsets") == "group" && text_of(source, "lost_journal") == "hold" &&
+           value_of(source, "group") == value_of(*before, "group") &&
+           (start == "committed" || start == "latest");
+  });
+  return found == next.elements.end() ? nullptr : &*found;
+}
+
+// Returns the durability of a type for which `next` sets none, as TOML, or an empty string. A durable type
+// stays durable, whatever its code becomes. `needed` is `next` with the logs that its keys need.
+Result<std::string> durability_for(const Basis& basis, const Document& needed, const Discovery& discovery,
+                                   const std::string& type) {
+  const Document& newest = basis.newest().document;
+  const DefaultDurability* const implied = find_default(discovery, type);
+  if (const Element* before = durable_table(newest, type);
+      before != nullptr && (implied == nullptr || implied->durability.empty())) {
+    const bool stays = implied != nullptr || types_in(needed).contains(type) ||
+                       may_be_provided(basis, needed, discovery, type);
+    return stays ? value_of(*before, "durability") : "";
+  }
+  if (implied == nullptr) return std::string(durable_table(needed, type) != nullptr ? R"("state")" : "");
+  if (!implied->refusal.empty()) return error(ErrorCode::refused, implied->refusal);
+  if (implied->durability.empty()) return std::string();
+  const Element* const source = find_source_ahead(newest, needed, type);
+  if (source != nullptr && implied->has_state && durable_table(newest, type) == nullptr) {
+    return error(ErrorCode::refused,
+                 R"(type {0} becomes durable, but its states would lack the records that source '{1}' has )"
+                 R"(read: give that source start = "earliest" to read them again, or lost_journal = )"
+                 R"("continue" to go on with empty states; or add durability = "none" to [types.{0}])",
+                 type, source->name);
+  }
+  return '"' + implied->durability + '"';
+}
+
+Result<Document> with_durabilities(const Basis& basis, Document next, const Discovery& discovery) {
+  const Document needed = config::with_needed_logs(next);
+  std::set<std::string> types = types_in(needed);
+  types.merge(types_in(basis.newest().document));
+  for (const auto& [module, provided] : discovery) {
+    for (const auto& [type, implied] : provided) types.insert(type);
+  }
+  std::vector<std::string> refusals;
+  for (const std::string& type : types) {
+    if (const Element* table = next.find(Kind::type, type); table != nullptr && has_durability(*table))
+      continue;
+    const Result<std::string> durability = durability_for(basis, needed, discovery, type);
+    if (durability) config::set_type_key(next, type, "durability", durability.value());
+    if (!durability) refusals.push_back(durability.error().message);
+  }
+  if (refusals.empty()) return next;
+  return error(ErrorCode::refused, "{}", fmt::join(refusals, "\n"));
+}
+
+Result<void> check_no_log_is_implied(const Document& next, cluster::Version version) {
+  const std::vector<Difference> implied = compare(next, config::with_needed_logs(next));
+  if (implied.empty()) return success();
+  return error(ErrorCode::refused,
+               R"(the settings of type {0} need a log, but no type is durable by default at cluster )"
+               R"(version {1}: add durability = "state" or "events" to [types.{0}])",
+               implied.front().name(), version);
+}
+
+}  // namespace
+
+bool takes_defaults(const Change& change, cluster::Version version) {
+  const bool only_steers = change.only_module && change.given.elements.empty();
+  return version >= config::default_durability_version && change.care != Change::Care::automatic &&
+         !only_steers;
+}
+
+std::set<std::string> modules_to_discover(const Basis& basis, const Document& next) {
+  std::set<std::string> modules;
+  for (const Element& module : next.elements) {
+    const Element* const before = basis.newest().document.find(Kind::module, module.name);
+    const bool stays_missing =
+        before != nullptr && *before == module && basis.missing_modules.contains(module.name);
+    if (module.kind == Kind::module && !stays_missing) modules.insert(module.name);
+  }
+  return modules;
+}
+
+// The accepted file gets the same defaults as the revision, so that the next file chooses them again.
+Result<Draft> draft_with_defaults(const Basis& basis, Change change, const Document& given,
+                                  const std::map<std::string, Identity>& identities,
+                                  const Discovery& discovery, cluster::Version version,
+                                  std::int64_t unix_ms) {
+  SHOAL_TRY(edited, change.edit(basis, given));
+  Document next = config::with_defaults(edited, version);
+  if (version < config::default_durability_version) SHOAL_TRYV(check_no_log_is_implied(edited, version));
+  if (takes_defaults(change, version)) {
+    SHOAL_TRY(decided, with_durabilities(basis, next, discovery));
+    next = std::move(decided);
+  }
+  change.edit = [&next](const Basis&, const Document&) -> Result<Document> { return next; };
+  return draft_of(basis, change, merged(given, edited, next), identities, unix_ms);
+}
+
+Document with_former_defaults(const Basis& basis, const Revision& revision, cluster::Version version) {
+  Document document = revision.document;
+  std::set<std::string> types = types_in(document);
+  for (const auto& [name, type] : basis.types) {
+    if (target_of(revision, type.module) != nullptr) types.insert(name);
+  }
+  for (const deployment::Target& target : revision.targets) {
+    const std::vector<std::string> deployed = basis.deployment(target.module).types;
+    types.insert(deployed.begin(), deployed.end());
+  }
+  for (const std::string& type : types) config::add_table(document, type);
+  return config::with_former_defaults(std::move(document), revision.cluster_version, version);
+}
+
+std::vector<std::string> newly_durable_types(const History& history, const Wanted& wanted) {
+  std::vector<std::string> types;
+  for (const auto& [type, definition] : wanted.definitions) {
+    const auto before = std::ranges::find(history, definition - 1, &Revision::number);
+    if (before != history.end() && durable_table(wanted.document, type) != nullptr &&
+        durable_table(before->document, type) == nullptr && has_source(before->document, type))
+      types.push_back(type);
+  }
+  return types;
+}
+
+}  // namespace shoal::application
