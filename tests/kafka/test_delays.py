@@ -27,6 +27,7 @@ from waiting import wait_until  # noqa: E402
 
 MODULE = os.environ.get("SHOAL_DELAYS_MODULE", "")
 EXAMPLE = tomllib.loads((TESTS.parent / "configs" / "delays.toml").read_text())
+TYPES = ("departures", "worst-hour", "late-aircraft")
 HOUR, DAY = 3600, 86_400
 SECONDS = 300
 
@@ -104,12 +105,12 @@ class Delays(HostCase):
             "sharding": {"quiet_period": "100ms", "cooldown": "0s"},
             "journal": {**journal, "kafka_topic_prefix": f"journal-{self.topic}-"},
         }
-        for name, settings in EXAMPLE["types"].items():
-            tables[f"types.{name}"] = {**settings, "outputs": "exactly_once"}
+        for name in TYPES:
+            tables[f"types.{name}"] = {**EXAMPLE["types"].get(name, {}), "outputs": "exactly_once"}
         ports = free_ports(3)
         seeds = [f"127.0.0.1:{port}" for port in ports]
         self.hosts = [
-            self.enterContext(Member(name, port, seeds, PATIENT, tables)).start()
+            self.enterContext(Member(name, port, seeds, PATIENT, tables, takes_defaults=True)).start()
             for name, port in zip("abc", ports)
         ]
         for host in self.hosts:
@@ -137,7 +138,7 @@ class Delays(HostCase):
 
         def left():
             pages = "".join(host.get("/metrics")[1] for host in self.hosts)
-            lists = "".join(self.shoal("entity", "list", name) for name in EXAMPLE["types"])
+            lists = "".join(self.shoal("entity", "list", name) for name in TYPES)
             counts = re.findall(r"^shoal_type_rows\{.* (\d+)$", pages, re.M)
             return lists.split(), sum(map(int, counts))
 

@@ -68,7 +68,7 @@ class Nexmark(HostCase):
         }
         key = self.enterContext(tempfile.NamedTemporaryFile(buffering=0))
         key.write(os.urandom(32).hex().encode())
-        node = {"accept_modules": True, "module_key_file": key.name}
+        node = {"takes_defaults": True, "accept_modules": True, "module_key_file": key.name}
         ports = free_ports(3)
         seeds = [f"127.0.0.1:{port}" for port in ports]
         self.hosts = [

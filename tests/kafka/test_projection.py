@@ -32,7 +32,7 @@ class Projection(HostCase):
         tables["kafka"]["bootstrap_servers"] = self.bootstrap
         path = f"{os.environ['SHOAL_EXAMPLE_MODULES']}/shopping-cart.so"
         tables["modules"] = [{"path": path, "config": {"database": self.database}}]
-        self.host = self.enterContext(shoal_host.Host(tables, lanes=2))
+        self.host = self.enterContext(shoal_host.Host(tables, lanes=2, takes_defaults=True))
 
     def popularity(self):
         with contextlib.closing(sqlite3.connect(self.database, timeout=60)) as database:

@@ -17,7 +17,7 @@ from load import Load
 from release import Release
 
 PARTITIONS = 12
-DURABLE = 'durability = "state"\nrequest_window = "1h"\n'  # the clients retry for as long as a fault lasts
+DURABLE = 'request_window = "1h"\n'  # the clients retry for as long as a fault lasts
 
 
 class KubernetesCase(unittest.TestCase):
@@ -46,7 +46,7 @@ class KubernetesCase(unittest.TestCase):
         """The chart's app.toml. `source` is added to the source's keys, and `type_keys` to the type's."""
         text = (tools.CHART / "app.toml").read_text()
         text = text.replace('topics = ["flights"]', f'topics = ["{self.topic}"]\n{source}')
-        return text.replace('durability = "state"', type_keys)
+        return text.replace("[types.aircraft]\n", f"[types.aircraft]\n{type_keys}\n")
 
     def apply(self, release, source="", type_keys=DURABLE):
         release.upgrade(application={"file": self.application(source, type_keys)})
