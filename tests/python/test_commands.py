@@ -114,6 +114,16 @@ class Commands(unittest.TestCase):
         self.expect(LOADED)
         self.assertEqual({"count": ""}, self.loop.ask())
 
+    def test_a_renamed_type_does_not_start_empty_without_a_word(self):
+        self.loop.start()
+        self.expect(LOADED)
+        self.loop.add(2)
+        self.loop.edit(("(shoal.Entity", '(shoal.Entity, name="tally"'))
+        self.expect(LOADED)
+        self.assertIn("warning: type counter is gone", self.log())
+        (self.project / "app.toml").touch()
+        self.expect("^allowing remove=counter$")
+
     def check_mistakes(self):
         self.loop.edit(("import pathlib", "import ?, pathlib"))
         self.expect("^build failed$")
