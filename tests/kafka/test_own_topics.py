@@ -7,6 +7,7 @@ import pathlib
 import shlex
 import tempfile
 import unittest
+from typing import ClassVar
 
 from confluent_kafka import OFFSET_BEGINNING
 from confluent_kafka.admin import ConfigResource
@@ -54,7 +55,7 @@ class TopicsCase(LettersCase):
 
 
 class Letters(TopicsCase):
-    SETTINGS = {
+    SETTINGS: ClassVar = {
         "auto.create.topics.enable": "true",
         "log.retention.ms": WEEK_MS,
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
