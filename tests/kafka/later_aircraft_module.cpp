@@ -95,6 +95,7 @@ struct InMinutes : Airframe {
 struct WithoutLegs : InMinutes {
   SHOAL_FIELDS(WithoutLegs, flights, cancelled, distance_miles, airport, arr_delay_minutes,
                longest_delay_minutes)
+  SHOAL_TRANSIENT(WithoutLegs, legs)
 
   using InMinutes::on;
   void on(shoal::Context& ctx, const Summary&) const { ctx.reply(*this); }
