@@ -74,6 +74,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     inputs/due_turns.cpp
     inputs/forward_run.cpp
     inputs/inspection.cpp
+    inputs/kept_windows.cpp
     inputs/lane_breakers.cpp
     inputs/lane_sources.cpp
     inputs/message_run.cpp
@@ -100,6 +101,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     outputs/commit_wait.cpp
     outputs/dead_letters.cpp
     outputs/durable_batches.cpp
+    outputs/kept_tells.cpp
     outputs/lane_checkpoints.cpp
     outputs/message_router.cpp
     outputs/message_sender.cpp
@@ -172,6 +174,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     shard_tables/stored_times.cpp
     shard_tables/source_positions.cpp
     shard_tables/tell_arrivals.cpp
+    shard_tables/tell_failures.cpp
     shard_tables/tell_queue.cpp
     shard_tables/tell_windows.cpp
     shard_tables/unlogged_records.cpp

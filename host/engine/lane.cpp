@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/lane_checkpoints.hpp"
 #include "host/engine/shards/shard_waits.hpp"
@@ -348,11 +349,14 @@ bool Lane::awaits_replies() {
   // A ready entity may be about to ask.
   bool awaits = !ctx_.held.empty() || !ctx_.shared_state.ready.empty() ||
                 (routes_asks && outflow_.messages().asks().external() > 0);
-  ctx_.shards.for_each([&awaits](const Shard& shard) {
+  ctx_.shards.for_each([&](const Shard& shard) {
     if (shard.is_suspended()) return;
     awaits =
-        awaits || shard.asks_at_risk() > 0 || (!shard.is_durable() && shard.tells().windows().size() > 0);
+        awaits || shard.asks_at_risk() > 0 ||
+        (shard.is_durable() ? awaits_kept_tells(ctx_.catalogue, shard) : shard.tells().windows().size() > 0);
   });
+  // A turn that started later might be acknowledged too late, and run again after the restart.
+  ctx_.leaves_kept_tells = now >= *replies_until_ - last_replies_timeout / 2;
   const bool has_time = now < *replies_until_;
   ctx_.inbox.set_awaits_replies(awaits && has_time);
   return has_time && (awaits || outflow_.messages().router().others_await_replies());

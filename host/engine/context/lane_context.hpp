@@ -17,6 +17,7 @@
 #include "host/engine/context/lane_options.hpp"
 #include "host/engine/context/replay_holds.hpp"
 #include "host/engine/context/shard_table.hpp"
+#include "host/engine/context/tell_holds.hpp"
 #include "host/engine/context/time_slice.hpp"
 #include "host/engine/context/turn_lease.hpp"
 #include "host/engine/counters/counters.hpp"
@@ -98,9 +99,11 @@ struct LaneContext {
   // The lookup table for `origin_of`.
   Origins origins;
   ReplayHolds replay_holds;
+  TellHolds tell_holds;
   LetterOrder letter_order;           // the last result of `next_letter_order`
   std::int64_t wall_clock_ahead_ns;   // wall clock minus steady clock, as of the last periodic tick
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
+  bool leaves_kept_tells = false;     // the shutdown starts no more blocking turns for kept tells
   bool is_switching = false;          // entities are being moved to another module version
   // The board that the lanes of a host share.
   std::shared_ptr<WatermarkBoard> watermarks = std::make_shared<WatermarkBoard>();

@@ -21,7 +21,7 @@ class ReplayHolds {
 
   // Returns the tag for a letter's outputs. It has no origin, and is never 0.
   std::uint64_t next_tag() {
-    last_ticket_ = last_ticket_ % (sent_again - 1) + 1;
+    last_ticket_ = last_ticket_ % (kept_tell_bit - 1) + 1;
     return tag_of(0, last_ticket_);
   }
   bool is_full() const { return letters_.size() >= letters_max; }

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace shoal::engine {
@@ -109,6 +110,13 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "no_time";
   }
   return "unknown";
+}
+
+constexpr std::optional<DeadLetterReason> reason_named(std::string_view name) {
+  for (std::uint8_t number = 0; number < dead_letter_reasons; ++number) {
+    if (name_of(DeadLetterReason{number}) == name) return DeadLetterReason{number};
+  }
+  return std::nullopt;
 }
 
 }  // namespace shoal::engine

@@ -66,7 +66,7 @@ struct VolatileLedgers {
       : tells({shard.type->log_name, shard.type_number, shard.id, times}, positions),
         requests(shard.policy.requests, body_bytes_max) {}
 
-  SourcePositions positions;  // always empty
+  SourcePositions positions;  // of the received tells that have finished
   ShardTells tells;
   ShardRequests requests;
   std::size_t open_asks = 0;  // the number of asks whose `on_reply` has not run yet

@@ -18,15 +18,16 @@ enum class ShardList : std::uint8_t {
   // The shard has passivated states that must be stamped with a log sequence number once the current batch
   // has appended its log records (see StoredStates::stamp).
   to_stamp,
-  to_fetch,       // the shard needs states from the state store
-  resending,      // some of the shard's outputs are unacknowledged
-  acknowledging,  // the shard has received tells since the last commit, and must acknowledge them
-  forwarded_to,   // the shard has forwarded records in its queues
-  leaving,        // the shard wants to release its log, but cannot yet
-  deferring,      // the shard has deferred turns (see CrashGuard)
-  replying,       // the shard has replies to ordered asks that are next in their order
-  checkpointing,  // the shard had a checkpoint under way at the last tick
-  to_claim,       // the shard will try again to take ownership of its log
+  to_fetch,            // the shard needs states from the state store
+  resending,           // some of the shard's outputs are unacknowledged
+  acknowledging,       // the shard has received tells since the last commit, and must acknowledge them
+  acknowledging_kept,  // the shard has no log, and must acknowledge tells
+  forwarded_to,        // the shard has forwarded records in its queues
+  leaving,             // the shard wants to release its log, but cannot yet
+  deferring,           // the shard has deferred turns (see CrashGuard)
+  replying,            // the shard has replies to ordered asks that are next in their order
+  checkpointing,       // the shard had a checkpoint under way at the last tick
+  to_claim,            // the shard will try again to take ownership of its log
 };
 
 inline constexpr std::size_t shard_list_count = static_cast<std::size_t>(ShardList::to_claim) + 1;

@@ -135,9 +135,7 @@ Result<std::uint32_t> RemoteReceiver::lane_for(const Catalogue& catalogue, Secti
   if (parts.kind == EnvelopeKind::acknowledgement && catalogue.find(entry.tell.peer_type) == nullptr)
     return bad_entry("acknowledges tells to a type that is not known here");
   const bool is_message = parts.kind < EnvelopeKind::reply;
-  if (is_message &&
-      (!type->takes(parts.message, parts.codec) || (parts.tell != nullptr && !type->is_durable)))
-    parts.kind = EnvelopeKind::incompatible;
+  if (is_message && !type->takes(parts.message, parts.codec)) parts.kind = EnvelopeKind::incompatible;
   if (!has_shard) return std::uint32_t{0};  // any lane can readdress it
   Placement& placement = *type->placement;
   if (parts.kind == EnvelopeKind::acknowledgement) return placement.lane_of(parts.shard).value;

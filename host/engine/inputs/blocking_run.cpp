@@ -98,6 +98,7 @@ void BlockingRun::send_next(const EntityRef& ready) {
 void BlockingRun::send(Shard& shard, const EntityRef& ready, const OwnedInput& input) {
   // A host that stops leaves a record uncommitted: it is read again after the restart.
   if ((ctx_.is_draining() && input->is_for<PartitionOffset>()) || !settler_.admit(shard, *input)) return;
+  if (ctx_.leaves_kept_tells && input->is_for<TellWindow>()) return;  // its sender's log has it
   // Its asker repeats it anyway, and a service that hangs must not delay the shutdown.
   if (ctx_.is_draining() && input->message() != nullptr && input->message()->is_retrying()) {
     shard.refused(*input);

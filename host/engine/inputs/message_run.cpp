@@ -280,8 +280,8 @@ void MessageRun::run_incompatible(const Envelope& message) {
     if (std::exchange(has_named_incompatible_tells_, true)) return;
     const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
     return spdlog::error(
-        "type {}: reliable messages from another host cannot be delivered, because on this host the type is "
-        "not durable or has no handler for them: load the same version of its module on all hosts",
+        "type {}: reliable messages from another host cannot be delivered, because on this host the type "
+        "has no handler for them: load the same version of its module on all hosts",
         known == nullptr ? "?" : known->type->name);
   }
   const Catalogue::Entry* known = ctx_.catalogue.find(message.type());

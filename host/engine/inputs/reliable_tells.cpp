@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
@@ -28,11 +29,15 @@ bool cannot_send(const Turn& turn, const Shard& shard, TellWindows::Window& wind
     window.undeliverable_below = window.next();
     window.undeliverable_us = static_cast<std::uint64_t>(turn.abi()->now_ns / 1'000);
     spdlog::error(
-        "type {} shard {}: {} tells are waiting for type {}, which is not open on this host, is not durable, "
+        "type {} shard {}: {} tells are waiting for type {}, which is not open, is no longer durable, "
         "or has no message '{}': load a module that provides it",
         shard.type().name, shard.id().value, window.queue.size(), receiver_of(shard, window), tell.message);
   }
   return false;
+}
+
+bool may_take_refused(const Shard& shard) {
+  return shard.may<Work::reliable_tell>() && shard.retained_message_bytes() < type_retained_bytes_max / 2;
 }
 
 // Whether the tell has data from before the reset that its receiver is in (see ../resetting.md).
@@ -48,10 +53,17 @@ const std::string& receiver_of(const Shard& sender, const TellWindows::Window& w
   return window.forwards() ? sender.type().log_name : window.type;
 }
 
-const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
+const modules::MessageType* find_receivable(const Catalogue& catalogue, const RemoteRouter* remote,
+                                            const Shard& sender, const TellWindows::Window& window,
                                             const StoredTell& tell) {
-  const Catalogue::Entry* entry = catalogue.find(journal::type_number(type));
-  if (entry == nullptr || !entry->is_durable) return nullptr;
+  const Catalogue::Entry* entry = catalogue.find(journal::type_number(receiver_of(sender, window)));
+  if (entry == nullptr) return nullptr;
+  if (!entry->is_durable) {
+    // The catalogue still has a type that was removed.
+    const bool runs = entry->is_loaded ||
+                      (remote != nullptr && remote->has_other_home({entry->type->number, window.shard}));
+    if (!runs || !sender.is_durable() || window.forwards() || !are_tells_kept()) return nullptr;
+  }
   return entry->type->find_any_message(modules::message_number(tell.message));
 }
 
@@ -91,8 +103,8 @@ bool awaits_stash_space(const Shard& shard, const Envelope& tell) {
          std::cmp_less(shard.tells().arrivals().low_of(mark).value, mark.number);
 }
 
-void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
-  if (!shard.is_durable()) return;  // it was sent before the type was reopened, and stays with its sender
+void ReliableTells::run(Shard& shard, Envelope& message, Entity* guess) {
+  if (!shard.is_durable()) return run_kept(shard, message, guess);
   ShardTells& tells = shard.journal()->tells();
   const TellMark mark = message.tell_mark();
   const TellArrival arrival = tells.arrivals().classify(mark, message.sender().host);
@@ -115,6 +127,29 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   tells.arrivals().taken(mark);
   note_arrival(ctx_, shard, message.id(), result);
   finish(shard, message, result);
+}
+
+void ReliableTells::run_kept(Shard& shard, Envelope& tell, Entity* guess) {
+  const TellMark mark = tell.tell_mark();
+  // Any other tell was sent while the type was durable, and stays with its sender.
+  if (mark.is_volatile || mark.is_forward || !are_tells_kept()) return;
+  ShardTells& tells = shard.tells();
+  const TellArrival arrival = tells.arrivals().classify(mark, tell.sender().host);
+  tells.failures().confirm(mark);
+  acknowledge_later(shard);
+  if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
+  if (!shard.may<Work::reliable_tell>() || tells.windows().holds() || ctx_.tell_holds.is_full() ||
+      tells.failures().is_full(mark) || awaits_stash_space(shard, tell))
+    return tells.arrivals().refused(mark);
+  tell.set_hold_tag(ctx_.tell_holds.next_tag());
+  const TurnResult result = shard.run(ctx_.turn, tell, guess);
+  if (result.reason == DeadLetterReason::misplaced_key) return;  // its sender readdresses it
+  if (result.reason == DeadLetterReason::overloaded || result.reason == DeadLetterReason::no_shard)
+    return tells.arrivals().refused(mark);
+  count(ctx_.counters.messages);
+  tells.arrivals().taken(mark);
+  note_arrival(ctx_, shard, tell.id(), result);
+  finish(shard, tell, result);
 }
 
 void ReliableTells::queue_forwarded(Shard& shard, const Envelope& tell) {
@@ -155,12 +190,16 @@ void ReliableTells::report_letter(const Shard& shard, const Envelope& tell, Dead
 }
 
 void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
-  if (result.retained || result.reason == DeadLetterReason::no_shard) return;
+  if (result.reason == DeadLetterReason::no_shard) return;
   note_dequeued(ctx_, shard, message.id(), result);
   finish(shard, message, result);
 }
 
 void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResult& result) {
+  if (!shard.is_durable()) {
+    if (result.reason != DeadLetterReason::none) report_letter(shard, message, result.reason);
+    return settle_kept_tell(ctx_, shard, message, result);
+  }
   if (result.retained) return;
   if (result.reason != DeadLetterReason::none) {
     report_letter(shard, message, result.reason);
@@ -173,21 +212,19 @@ void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResu
   acknowledge_later(shard);
 }
 
-void ReliableTells::acknowledge_later(Shard& shard) {
-  if (shard.journal()->tells().begin_acknowledging())
-    ctx_.shared_state.lists.add(ShardList::acknowledging, shard);
-}
-
 void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
   Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
   if (shard == nullptr || !shard->is_open()) return;
-  const TellMark mark = acknowledgement.tell_mark();
-  const TellTarget target{
-      number_of_sink(mark.is_forward ? forward_type : ctx_.catalogue.at(mark.peer_type).type->log_name),
-      mark.peer_shard};
+  TellMark mark = acknowledgement.tell_mark();
+  const Catalogue::Entry& receiver = ctx_.catalogue.at(mark.peer_type);
+  const TellTarget target{number_of_sink(mark.is_forward ? forward_type : receiver.type->log_name),
+                          mark.peer_shard};
+  if (acknowledgement.body().size > 0) [[unlikely]]
+    log_failed_tells(ctx_, *shard, target, to_view(acknowledgement.body()), mark);
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   TellWindows::Window* window = shard->tells().windows().acknowledge(
       target, mark, now_ns, [this](std::uint64_t tag) { release_message(ctx_, tag); });
+  if (!receiver.is_durable) shard->tells().windows().expedite_notes();
   // Acknowledgements clock a retransmission, as in TCP.
   if (window == nullptr || !window->resend_from || *window->resend_from >= window->first + tell_window_max)
     return;
@@ -207,10 +244,10 @@ void ReliableTells::send_again() {
     tells.windows().note_time(ctx_.turn.steady_now_ns());
     if (stall.empty()) stall = describe_stall(shard);
     if (ctx_.is_draining()) return;
+    if (!shard.is_durable()) return tick_without_log(shard);
     send_again(shard);
-    if (!shard.is_durable() || !shard.may<Work::reliable_tell>() ||
-        shard.retained_message_bytes() >= type_retained_bytes_max / 2)
-      return;
+    if (tells.windows().has_urgent_notes()) shard.journal()->flush_acknowledgements();
+    if (!may_take_refused(shard)) return;
     const bool has_news = tells.windows().admits(cycle_distance)
                               ? tells.arrivals().want_refused()
                               : tells.has_new_distance() && tells.arrivals().notify_refused();
@@ -218,6 +255,16 @@ void ReliableTells::send_again() {
   });
   ctx_.counters.waiting.tells = pending;
   ctx_.counters.stalled_tells.show(std::move(stall));
+}
+
+void ReliableTells::tick_without_log(Shard& shard) {
+  ShardTells& tells = shard.tells();
+  tells.arrivals().has_waiting_senders() ? tells.windows().relay_distance() : tells.windows().end_relay();
+  send_again(shard);
+  bool has_news = tells.has_new_distance() && tells.arrivals().notify_all();
+  if (may_take_refused(shard) && !tells.windows().holds() && !ctx_.tell_holds.is_full())
+    has_news |= tells.arrivals().want_refused();
+  if (has_news) acknowledge_later(shard);
 }
 
 // Empty if the shard's tells are making progress.
@@ -228,8 +275,8 @@ std::string ReliableTells::describe_stall(const Shard& shard) const {
   if (waited < ctx_.options.progress_warning) return "";
   return fmt::format(
       "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: find its home with "
-      "'shoal shard list', and check whether its entities stash the tells or it is under back-pressure "
-      "itself; 'shoal skip {}' lists what blocks it",
+      "'shoal shard list', and check whether its entities are slow or stash the tells, or it is under "
+      "back-pressure itself; 'shoal skip {}' lists what blocks it",
       receiver_of(shard, *window), window->shard.value, window->queue.size(), shard.type().name,
       shard.id().value, std::chrono::duration_cast<std::chrono::seconds>(waited).count(),
       receiver_of(shard, *window));
@@ -246,14 +293,25 @@ void ReliableTells::hurry(const std::set<ShardKey>& targets) {
 
 void ReliableTells::send_again(Shard& shard) {
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
-  if (const auto through = resendable_through(shard, now_ns))
-    shard.tells().windows().resend(now_ns, *through,
-                                   std::bind_front(&ReliableTells::send, this, std::cref(shard)));
+  const auto through = resendable_through(shard, now_ns);
+  if (!through) return;
+  TellWindows& windows = shard.tells().windows();
+  windows.resend(now_ns, *through, std::bind_front(&ReliableTells::send, this, std::cref(shard)));
+  if (!shard.is_durable() || windows.size() == 0) return;
+  // A retransmission stops at a misaddressed tell.
+  for (const auto& [target, window] : windows.all()) {
+    if (window.resend_from && !window.forwards()) readdress_tells(ctx_, shard, target, window);
+  }
 }
 
 bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
                          std::uint64_t number) {
-  const modules::MessageType* message = find_receivable(ctx_.catalogue, receiver_of(shard, window), tell);
+  if (shard.is_durable() && !window.forwards()) {
+    const Catalogue::Entry* receiver = ctx_.catalogue.find(journal::type_number(window.type));
+    if (receiver != nullptr && is_misaddressed(*receiver->placement, window, tell.id)) return false;
+  }
+  const modules::MessageType* message =
+      find_receivable(ctx_.catalogue, outflow_.messages().remote(), shard, window, tell);
   if (message == nullptr) return cannot_send(ctx_.turn, shard, window, tell);
   // Half of the outgoing buffer stays free for turns.
   if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;

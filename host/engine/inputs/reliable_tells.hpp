@@ -1,7 +1,7 @@
 #pragma once
-// ReliableTells runs and retransmits reliable tells. A tell is reliable if it goes to a durable shard, and is
-// sent either by a durable shard or while a Kafka record is being handled. Each such tell runs exactly once,
-// in its sender's order, and is retransmitted until the receiver has committed it. See shard_tables/tells.md.
+// ReliableTells runs and retransmits reliable tells. A tell is reliable if a durable shard sends it, or if it
+// goes to a durable shard and its turn's input would otherwise run again. Such tells run in their sender's
+// order, and are retransmitted until they are acknowledged. See shard_tables/tells.md.
 //
 // One lane owns and uses the object.
 
@@ -16,9 +16,10 @@ namespace shoal::engine {
 
 // Returns the name by which logs know the window's receiving type.
 const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window);
-// Returns the tell's message, or null if the type is not open, is not durable, or lacks that
-// message.
-const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
+// Returns the tell's message, or null if the window's type is not open, lacks that message, or cannot
+// acknowledge this sender. `remote` is null without a cluster.
+const modules::MessageType* find_receivable(const Catalogue& catalogue, const RemoteRouter* remote,
+                                            const Shard& sender, const TellWindows::Window& window,
                                             const StoredTell& tell);
 TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number);
 // Returns a tell's envelope, without its message's number and codec. It refers to the arguments.
@@ -35,7 +36,7 @@ class ReliableTells {
   // Runs a received tell if the tell is the next in its sender's order. A tell that is refused because of
   // back-pressure is retransmitted later. `guess` is the prefetched receiver, which speeds up the look-up; it
   // may be null or wrong. Requires: the shard is open.
-  void run(Shard& shard, const Envelope& message, Entity* guess);
+  void run(Shard& shard, Envelope& message, Entity* guess);
   // Runs a record from the shard's ForwardQueues. Returns false if it has to stay there.
   bool run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
   // Called after each attempt to run a queued tell. It is retransmitted only if its shard is closing.
@@ -46,10 +47,11 @@ class ReliableTells {
   void send_again();
   // Retransmits the tells for these shards immediately, because the shards have moved to other hosts.
   void hurry(const std::set<ShardKey>& targets);
-  // Sends the shard's scheduled acknowledgements with the next commit.
-  void acknowledge_later(Shard& shard);
+  void acknowledge_later(Shard& shard) { engine::acknowledge_later(ctx_, shard); }
 
  private:
+  void run_kept(Shard& shard, Envelope& tell, Entity* guess);
+  void tick_without_log(Shard& shard);
   void finish(Shard& shard, const Envelope& message, const TurnResult& result);
   void queue_forwarded(Shard& shard, const Envelope& tell);
   void report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason);

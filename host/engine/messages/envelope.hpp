@@ -108,7 +108,7 @@ struct TellMark {
   // In an acknowledgement, this requests retransmission from `number` on. In a tell, it marks a probe.
   bool again = false;
   // Tells are numbered consecutively from 0. In an acknowledgement, this says that all lower numbers are
-  // committed.
+  // committed or, by a receiver without a log, finished.
   std::uint64_t number = 0;
   std::uint64_t first_pending = 0;  // in a tell, says that all lower numbers are acknowledged
   // How many hops the sending shard is from a receiver that is not blocked by back-pressure. This serves to
@@ -236,6 +236,10 @@ class Envelope {
   bool is_forward() const { return has_tell_mark() && tell_mark().is_forward; }
   // Returns the id of the entity that sent a reliable tell. Requires: `has_tell_mark()`.
   std::string_view sender_id() const;
+  // The tag that a receiver without a log has given the outputs of this reliable tell, or 0. It is stored in
+  // the reply address, which such a tell does not use.
+  std::uint32_t hold_tag() const { return reply_to_.slot; }
+  void set_hold_tag(std::uint32_t tag) { reply_to_.slot = tag; }
   bool has_ask_id() const { return (flags_ & ask_id_flag) != 0; }
   // Requires: `has_ask_id()`.
   AskId ask_id() const;

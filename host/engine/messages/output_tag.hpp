@@ -50,4 +50,11 @@ constexpr bool is_letter_again(std::uint64_t tag) {
   return origin_number_of(tag) == 0 && (ticket_of(tag) & sent_again) != 0;
 }
 
+// Among the other tags without an origin, this bit separates those of kept tells (see TellHolds) from those
+// of replayed dead letters (see ReplayHolds).
+inline constexpr std::uint64_t kept_tell_bit = sent_again >> 1U;
+constexpr bool is_of_kept_tell(std::uint64_t tag) {
+  return origin_number_of(tag) == 0 && !is_letter_again(tag) && (tag & kept_tell_bit) != 0;
+}
+
 }  // namespace shoal::engine

@@ -10,6 +10,7 @@
 
 #include "host/engine/outputs/capacity.hpp"
 #include "host/engine/outputs/durable_batches.hpp"
+#include "host/engine/outputs/kept_tells.hpp"
 #include "host/engine/outputs/message_sender.hpp"
 #include "host/engine/outputs/output_sender.hpp"
 #include "host/engine/outputs/store_backlog.hpp"
@@ -47,6 +48,7 @@ class Outflow {
     if (ctx_.log != nullptr) batches_.submit();
     const bool committed_has_left = ctx_.log == nullptr || batches_.release_committed();
     waits_for_producer_ = !outputs_.send(ctx_.outbox()) || !committed_has_left;
+    if (!ctx_.shared_state.lists[ShardList::acknowledging_kept].empty()) acknowledge_kept_tells(ctx_);
     messages_.send_own();
     const RemoteRouter* remote = messages_.remote();
     ctx_.shared_state.is_congested =

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "host/engine/outputs/kept_tells.hpp"
 #include "host/engine/outputs/output_issues.hpp"
 #include "host/engine/outputs/record_holds.hpp"
 #include "shoal/base/bytes.hpp"
@@ -126,6 +127,7 @@ void OutputSender::acknowledge(kafka::DeliveryReport& report) {
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
   if (origin.partition != nullptr) return release_output(ctx_, origin, report.tag);
+  if (is_of_kept_tell(report.tag)) return release_kept_tell(ctx_, report.tag);
   if (!is_letter_again(report.tag)) return ctx_.replay_holds.release(report.tag);
   retained_.reported(report);
 }
@@ -144,6 +146,7 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_refused(report);
   if (is_letter_again(report.tag)) return retained_.reported(report);
+  if (is_of_kept_tell(report.tag)) return reject_kept_emit(ctx_, report);
   const auto output = static_cast<OutputIndex>(output_of(report.tag));
   const RejectedOutput rejected{.topic = ctx_.table.outputs[output].topic, .reason = report.reason};
   if (origin.partition == nullptr) {
@@ -161,6 +164,7 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
 void OutputSender::retry_refused() {
   if (!ctx_.is_draining()) retry_logged();
   retained_.retry();
+  retry_kept_emits(ctx_);
   ctx_.counters.refused.show(describe_stuck_shards(ctx_));
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "host/engine/messages/output_tag.hpp"
+#include "host/engine/outputs/kept_tells.hpp"
 #include "host/engine/partitions/source_reader.hpp"
 
 namespace shoal::engine {
@@ -29,6 +30,7 @@ void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag) {
 }
 
 void release_message(LaneContext& ctx, std::uint64_t tag, std::uint32_t more) {
+  if (is_of_kept_tell(tag)) return release_kept_tell(ctx, tag, more);
   const Origin& origin = ctx.origin_of(tag);
   if (origin.partition == nullptr) return ctx.replay_holds.release(tag, more);
   OffsetLedger& ledger = origin.partition->ledger();

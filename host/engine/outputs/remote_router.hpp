@@ -85,6 +85,9 @@ class RemoteRouter {
   // Whether the shard has been reassigned since the message or flush was routed.
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
+  bool has_other_home(const ShardKey& key) const {
+    return routes_.owner(key).value_or(this_host) != this_host;
+  }
   bool is_beyond_split(const ShardKey& key) const { return routes_.is_beyond_split(key); }
   // Returns the shard's decision if this host is the shard's home and no former home still has to release it.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }

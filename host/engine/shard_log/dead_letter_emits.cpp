@@ -65,6 +65,11 @@ std::optional<OutputIndex> DeadLetterEmits::route(const Turn& turn, const Envelo
     if (const auto output = sink ? turn.options().sinks->find_logged(*sink) : std::nullopt) return output;
   }
   if (needs_.routes == nullptr) return std::nullopt;
+  // A sender writes the letters of tells that have failed without a log, or were skipped.
+  if (tell != nullptr && tell->type() != needs_.type) {
+    const auto own = needs_.routes->configured.find(tell->type());
+    if (own != needs_.routes->configured.end() && own->second) return own->second;
+  }
   return needs_.routes->find(needs_.type, tell == nullptr ? needs_.type : tell->tell_mark().peer_type);
 }
 

@@ -192,6 +192,7 @@ void ShardJournal::clear_parts() {
 void ShardJournal::close(std::int64_t now_ns) {
   SHOAL_ASSERT(is_open());
   if (!may_reply(now_ns)) return ownership_.closed();
+  if (tables_.tells.windows().has_urgent_notes()) flush_acknowledgements();
   if (tables_.positions.has_unlogged() || !tables_.emits.is_done_noted()) recorder_->append_staged();
   tables_.annotated.append_changes();
   tables_.asks.set_time(now_ns);

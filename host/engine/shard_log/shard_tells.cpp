@@ -79,6 +79,13 @@ TellMark ShardTells::collect_forward(const Turn& turn, ShardId receiver, const S
           .is_forward = true};
 }
 
+void ShardTells::collect_readdressed(const Turn& turn, std::string_view type, ShardId receiver,
+                                     const StoredTell& tell) {
+  TellWindows::Window& window = windows_.window_of(type, receiver, turn.abi()->now_ns / ns_per_ms);
+  windows_.add(window, tell, turn.steady_now_ns());
+  stage_last(window);
+}
+
 void ShardTells::recover_forwards(Placement& placement) {
   for (const auto& [target, window] : windows_.all()) {
     if (!window.forwards()) continue;

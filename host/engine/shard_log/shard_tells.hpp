@@ -1,7 +1,7 @@
 #pragma once
 // ShardTells handles the reliable tells that one shard sends and receives. A reliable tell is a one-way
-// message that the sender retransmits until the receiver has committed it to its log and acknowledged it. A
-// shard without a log can send reliable tells, but cannot receive them.
+// message that the sender retransmits until the receiver has acknowledged it. A durable receiver does so
+// after its commit, and any other when the tell has finished.
 //
 // An instance is owned by the shard's journal, or by the shard itself if there is no journal, and is used
 // only on the shard's lane. A tell is first sent with the other outputs of its turn (the handling of one
@@ -15,6 +15,7 @@
 
 #include "host/engine/shard_tables/forward_queues.hpp"
 #include "host/engine/shard_tables/tell_arrivals.hpp"
+#include "host/engine/shard_tables/tell_failures.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/turn.hpp"
 #include "journal/record.hpp"
@@ -44,6 +45,8 @@ class ShardTells {
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
   ForwardQueues& forwards() { return forwards_; }
+  // Empty if the shard has a log.
+  TellFailures& failures() { return failures_; }
 
   // Whether the turn finishes handling a received reliable tell that is not in the log yet. A turn that
   // stashes the tell does not finish handling it.
@@ -56,7 +59,8 @@ class ShardTells {
   // record: the sending shard takes the place of the topic partition, and the tell's sequence number is the
   // offset.
   journal::SourcePosition position_of(const TellMark& tell) const;
-  // Notes that the received tell is in the log, or will be in the next log record.
+  // Notes that the received tell is in the log, or will be in the next log record. Without a log, notes that
+  // it has finished.
   void hold(const TellMark& tell);
 
   // Marks the shard as having acknowledgements to send. Returns true if the shard was not marked already.
@@ -78,6 +82,8 @@ class ShardTells {
   std::uint32_t collect(Turn& turn);
   // Does the same for a forwarded record, and returns its mark. `cause` is its `forward_cause`.
   TellMark collect_forward(const Turn& turn, ShardId receiver, const StoredTell& tell, std::uint64_t cause);
+  // Does the same for a logged tell that has to go to another shard. It is sent only as a retransmission.
+  void collect_readdressed(const Turn& turn, std::string_view type, ShardId receiver, const StoredTell& tell);
   // Restores the causes of the forwarded records after a recovery, and places their ids again.
   void recover_forwards(Placement& placement);
   // An upper bound on the size of the tells that are staged, that is, waiting to be written in the next log
@@ -112,6 +118,7 @@ class ShardTells {
   TellWindows windows_;
   TellArrivals arrivals_;
   ForwardQueues forwards_;
+  TellFailures failures_;
   std::vector<Staged> staged_;
   std::size_t staged_bytes_ = 0;
   std::vector<journal::TellBlock> blocks_;  // the result of `blocks`

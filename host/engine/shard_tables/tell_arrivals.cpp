@@ -41,6 +41,19 @@ bool TellArrivals::notify_refused() {
   return any;
 }
 
+bool TellArrivals::notify_all() {
+  for (auto& [key, sender] : senders_) sender.is_ack_due = true;
+  return !senders_.empty();
+}
+
+bool TellArrivals::has_waiting_senders() const {
+  return std::ranges::any_of(senders_, [this](const auto& one) {
+    const auto& [key, sender] = one;
+    const auto* position = positions_.find(key.source, key.partition);
+    return sender.was_refused || std::cmp_less(position == nullptr ? 0 : position->low.value, sender.next);
+  });
+}
+
 bool TellArrivals::want_refused() {
   bool any = false;
   for (auto& [key, sender] : senders_) {

@@ -1,12 +1,13 @@
 #pragma once
-// TellArrivals deduplicates and orders the reliable tells that reach a durable shard, so that each tell takes
-// effect exactly once, in its sender's order. A reliable tell is a numbered one-way message that the sending
+// TellArrivals deduplicates and orders the reliable tells that reach a shard, so that each tell takes
+// effect once, in its sender's order. A reliable tell is a numbered one-way message that the sending
 // shard retransmits until it is acknowledged.
 //
 // SourcePositions tracks the tells that are already in the log, and treats each sender like a Kafka
-// partition. This class tracks the tells that were accepted since recovery, which have run or are waiting for
-// their entity. Its size is bounded by the number of sending shards. The object does no I/O. It is owned by
-// the shard and used only on the shard's lane.
+// partition. In a shard without a log, it tracks those that have finished. This class tracks the tells that
+// were accepted since recovery, which have run or are waiting for their entity. Its size is bounded by the
+// number of sending shards. The object does no I/O. It is owned by the shard and used only on the shard's
+// lane.
 
 #include <cstdint>
 #include <map>
@@ -63,6 +64,10 @@ class TellArrivals {
   // shard's new distance (the hop count for deadlock detection; see TellWindows::distance). Returns true if
   // there are such senders.
   bool notify_refused();
+  // Like `notify_refused`, for every sender.
+  bool notify_all();
+  // Whether any sender has a tell that is refused, or is taken but unfinished.
+  bool has_waiting_senders() const;
   // Whether a checkpoint may omit this sender's entry, because the sender has no log and has sent nothing
   // since this shard's recovery.
   bool is_obsolete(std::uint32_t source, Partition partition) const {

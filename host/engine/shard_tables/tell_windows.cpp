@@ -14,12 +14,21 @@ std::uint32_t number_of_sink(std::string_view type) {
 }
 
 std::uint8_t TellWindows::distance() const {
-  if (!is_blocked()) return 0;
+  if (!is_blocked() || relayed_distance_ > 0) return relayed_distance_;
   std::uint8_t nearest = cycle_distance - 1;
   for (const auto& [target, window] : windows_) {
     if (!window.queue.empty() && !window.forwards()) nearest = std::min(nearest, window.distance);
   }
   return nearest + 1;
+}
+
+void TellWindows::relay_distance() {
+  std::uint8_t farthest = 0;
+  for (const auto& [target, window] : windows_) {
+    if (!window.queue.empty()) farthest = std::max(farthest, window.distance);
+  }
+  if (farthest > 0 && farthest < cycle_distance) ++farthest;
+  relayed_distance_ = farthest;
 }
 
 std::int64_t TellWindows::stalled_stream_time_ms() const {
@@ -182,6 +191,7 @@ std::span<const journal::SourcePosition> TellWindows::take_notes(std::size_t cou
     notes_.push_back({number_of_sink(window.type), static_cast<std::int32_t>(window.shard.value), first - 1,
                       first, window.began_ms, 0});
   }
+  has_urgent_notes_ = has_urgent_notes_ && has_notes();
   return notes_;
 }
 
@@ -270,6 +280,7 @@ void TellWindows::clear() {
   index_.clear();
   replayed_.clear();
   to_note_.clear();
+  has_urgent_notes_ = false;
   size_ = 0;
   bytes_ = forward_bytes_ = 0;
   forward_limit_ = SIZE_MAX;

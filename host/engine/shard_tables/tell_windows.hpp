@@ -21,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/version.hpp"
 #include "host/engine/messages/envelope.hpp"
 #include "host/engine/shard_tables/source_positions.hpp"
 #include "host/engine/shard_tables/tell_queue.hpp"
@@ -28,6 +29,10 @@
 #include "shoal/base/ids.hpp"
 
 namespace shoal::engine {
+
+// From this version on, shards without a log acknowledge tells, so durable shards keep their tells to them.
+inline constexpr cluster::Version kept_tells_version = 4;
+inline bool are_tells_kept() { return cluster::active_version() >= kept_tells_version; }
 
 // When a window reaches either of these sizes, the shard stops consuming Kafka records.
 inline constexpr std::size_t tell_window_max = 4096;
@@ -107,6 +112,9 @@ class TellWindows {
     std::uint64_t barrier = 0;
     std::int64_t barrier_ns = 0;
     std::int64_t drained_ns = 0;
+    // Retransmissions reveal `first`, so after the sender has given up tells, they wait for the commit of the
+    // log record with this sequence number.
+    std::uint64_t resendable_from = 0;
     std::vector<FormerSource> former{};  // in ascending order; usually empty
 
     FormerSource source_at(std::uint64_t number) const {
@@ -151,6 +159,10 @@ class TellWindows {
   // are not in the log yet. The caller must log the result, which is valid until the next call.
   std::span<const journal::SourcePosition> take_notes(std::size_t count_max);
   bool has_notes() const { return !to_note_.empty(); }
+  // Called when a receiver without a log has acknowledged tells. It would run them again after a restart, so
+  // the notes must not wait for the shard's next turn.
+  void expedite_notes() { has_urgent_notes_ = has_notes(); }
+  bool has_urgent_notes() const { return has_urgent_notes_; }
 
   // Starts the retransmissions that are due, and sends one burst of tells for each retransmission under way.
   template <class Send>
@@ -187,6 +199,10 @@ class TellWindows {
   // shard is not blocked. If blocked shards wait only for each other, their distances count up to
   // `cycle_distance`.
   std::uint8_t distance() const;
+  // A shard without a log acknowledges a tell only after the tells that it has caused. While senders wait for
+  // that, the shard passes on the distance of its farthest blocked receiver.
+  void relay_distance();
+  void end_relay() { relayed_distance_ = 0; }
   // Whether the shard accepts a tell from a sender with that distance. A blocked shard accepts tells only to
   // break a deadlock.
   bool admits(std::uint8_t sender_distance) const {
@@ -262,6 +278,8 @@ class TellWindows {
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   bool is_stalled_ = false;
+  bool has_urgent_notes_ = false;
+  std::uint8_t relayed_distance_ = 0;
   std::size_t forward_bytes_ = 0;
   std::size_t forward_limit_ = SIZE_MAX;
   std::size_t holding_ = 0;  // the number of full windows
@@ -295,7 +313,7 @@ bool TellWindows::send_probe(Window& window, std::uint64_t committed, Send&& sen
 
 template <class Send>
 void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& send) {
-  if (!window.resend_from) return;
+  if (!window.resend_from || committed < window.resendable_from) return;
   std::uint64_t& number = *window.resend_from;
   number = std::max(number, window.first);
   for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {

@@ -181,6 +181,7 @@ void ClosingShards::remove(Shard& shard) {
     ctx_.pacer.forget(*journal);
     journal->transactions().clear();
   }
+  ctx_.tell_holds.forget(shard);
   ctx_.shards.remove(shard);
 }
 

@@ -228,9 +228,7 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& record) {
   DeadLetterEntry entry;
   entry.time_ms = record.timestamp_ms;
   entry.kind = shown_kind(letter.kind);
-  for (std::uint8_t number = 0; number < dead_letter_reasons; ++number) {
-    if (name_of(DeadLetterReason{number}) == letter.reason) entry.reason = DeadLetterReason{number};
-  }
+  entry.reason = reason_named(letter.reason).value_or(entry.reason);
   entry.detail = letter.error.substr(0, DeadLetterLog::detail_bytes_max);
   entry.type = letter.type;
   entry.id = letter.entity;

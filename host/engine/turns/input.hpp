@@ -123,6 +123,7 @@ struct Input {
   std::uint64_t tag() const {
     if (const auto* offset = std::get_if<PartitionOffset>(&waiter)) return offset->tag;
     if (const auto* ask = std::get_if<OpenAsk>(&waiter)) return ask->cause;
+    if (const auto* window = std::get_if<TellWindow>(&waiter)) return window->tell->hold_tag();
     return letter() == nullptr ? 0 : letter()->target.tag;
   }
 

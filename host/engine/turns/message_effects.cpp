@@ -214,11 +214,13 @@ shoal_status MessageEffects::tell(const shoal_turn* abi, const shoal_message* me
                  [abi](const EnvelopeParts& parts) { return send(of(abi), parts); });
 }
 
-// A tell to a durable type is reliable if a log or a record's offset backs it: it is retransmitted until the
-// receiver has committed it. A tell with `only_if_active` never is.
+// A reliable tell is retransmitted until it is acknowledged. Any tell is reliable if a log backs it. One to a
+// durable type is also reliable if its turn's input will run again otherwise. A tell with `only_if_active`
+// never is.
 [[gnu::always_inline]] inline bool MessageEffects::is_reliable(const Turn& turn, const EnvelopeParts& parts) {
-  return parts.is_to_durable && parts.kind == EnvelopeKind::tell && !parts.only_if_active &&
-         (turn.durable_ != nullptr || turn.tag_ != 0);
+  if (parts.kind != EnvelopeKind::tell || parts.only_if_active) return false;
+  if (turn.durable_ == nullptr) return parts.is_to_durable && turn.tag_ != 0;
+  return parts.is_to_durable || are_tells_kept();
 }
 
 shoal_status MessageEffects::send(Turn& turn, const EnvelopeParts& parts) {
@@ -255,11 +257,13 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
   const shoal_record* kept = parallelism == 0 ? nullptr : turn.abi_.record;
   const std::size_t stored_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
   if (stored_bytes * turn.changes_.ordered_asks > kept_record_bytes_max) return SHOAL_STATUS_TOO_LARGE;
+  // A kept tell does not wait for its asks: their receiver may be blocked until the tell is acknowledged.
+  const bool holds_input = !is_durable && !turn.input_.is_for<TellWindow>();
   const AskStart start{turn.entity_.ref,
                        continuation.id,
                        to_view(continuation.payload),
                        to_view(turn.abi_.entity_id),
-                       is_durable ? 0 : turn.tag_,
+                       holds_input ? turn.tag_ : 0,
                        parallelism,
                        {},
                        retry};

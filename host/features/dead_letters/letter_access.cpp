@@ -31,8 +31,12 @@ Result<std::vector<LetterRanges>> LetterAccess::extents(const std::string& type)
     if (!extent) return unreadable_topic(topic, extent.error());
     all.push_back(std::move(extent).value());
   }
+  // The letters of a type without a log are in the logs of its senders.
+  const bool has_log = std::ranges::any_of(config_->types, [&type](const config::EntityType& one) {
+    return one.name == type && one.durability != config::Durability::none;
+  });
   for (const config::EntityType& one : config_->types) {
-    if (one.durability == config::Durability::none || (!type.empty() && one.name != type)) continue;
+    if (one.durability == config::Durability::none || (has_log && one.name != type)) continue;
     const auto table = parts_.shards->table(one.name);
     if (!table && table.error().code != ErrorCode::not_found && retains(one.name)) return table.error();
     if (!table) continue;
@@ -97,6 +101,31 @@ Result<std::vector<engine::LetterResult>> LetterAccess::deliver(
   return parts_.await<std::vector<engine::LetterResult>>([&](auto done) {
     engine::deliver_letters({action, letters, deadline, parts_.find_type, put, std::move(done)});
   });
+}
+
+Result<void> LetterAccess::mark_settled(const std::vector<SettledLetter>& letters, std::int64_t newest_ms) {
+  std::vector<LetterPlace> in_topics;
+  const auto in_logs = std::make_shared<std::vector<engine::Letter>>();
+  for (const auto& [place, id] : letters) {
+    const LetterRanges store{place.store};
+    if (!store.is_log()) {
+      in_topics.push_back(place);
+      continue;
+    }
+    // Like the letter of an emit, this one is addressed to a shard.
+    in_logs->push_back({.record = {},
+                        .id = id,
+                        .kind = engine::LetterKind::emit,
+                        .type = store.log_type(),
+                        .shard = static_cast<std::uint32_t>(place.partition)});
+  }
+  SHOAL_TRYV(topics_.mark_settled(std::move(in_topics), newest_ms));
+  if (in_logs->empty()) return success();
+  SHOAL_TRY(results, deliver(engine::LetterAction::discard, in_logs));
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    if (results[i].outcome == engine::LetterOutcome::retry) return unanswered((*in_logs)[i]);
+  }
+  return success();
 }
 
 Error LetterAccess::unanswered(const engine::Letter& letter) const {

@@ -3,6 +3,7 @@
 // one request, on that request's thread, and its functions block.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,12 @@ namespace shoal::control {
 
 // A request takes no further letter once it holds this many bytes of records.
 inline constexpr std::size_t letter_request_bytes = 16 * 1024 * 1024;
+
+// A copy of a letter that its receiver has settled, but may forget.
+struct SettledLetter {
+  LetterPlace place;
+  engine::LetterId id;
+};
 
 class LetterAccess {
  public:
@@ -37,6 +44,9 @@ class LetterAccess {
   bool needs_consent(const engine::Letter& letter, const LetterPlace& place) const;
   Result<std::vector<engine::LetterResult>> deliver(
       engine::LetterAction action, const std::shared_ptr<const std::vector<engine::Letter>>& letters) const;
+  // Lists the letters of topics in the settled topic (see LetterTopics::mark_settled), and removes the others
+  // from their senders' logs.
+  Result<void> mark_settled(const std::vector<SettledLetter>& letters, std::int64_t newest_ms);
   // The error for a letter whose outcome is `retry`.
   Error unanswered(const engine::Letter& letter) const;
 

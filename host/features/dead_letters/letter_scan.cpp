@@ -76,20 +76,20 @@ std::vector<std::string> cursors_of(const std::vector<LetterRanges>& stores) {
 }
 
 // A shard without a log may settle a letter after its replay has timed out, and forgets that when it closes.
-// Such a letter counts as pending until the settled topic has it.
+// Such a letter counts as pending until the settled topic has it, or its sender's log has dropped it.
 void mark_late_letters(LetterAccess& access, const std::vector<engine::Letter>& letters,
                        const std::vector<LetterPlace>& places, std::vector<engine::LetterResult>& results) {
   const auto is_late = [](const engine::LetterResult& result) {
     return result.outcome == LetterOutcome::settled && !result.is_durable;
   };
-  std::vector<LetterPlace> marks;
+  std::vector<SettledLetter> marks;
   std::int64_t newest_ms = 0;
   for (std::size_t i = 0; i < places.size(); ++i) {
     if (!is_late(results[i])) continue;
-    marks.push_back(places[i]);
+    marks.push_back({places[i], letters[i].id});
     newest_ms = std::max(newest_ms, letters[i].record.timestamp_ms);
   }
-  if (!access.topics().mark_settled(std::move(marks), newest_ms))
+  if (!access.mark_settled(marks, newest_ms))
     std::ranges::replace_if(results, is_late, engine::LetterResult{LetterOutcome::pending});
 }
 

@@ -93,7 +93,12 @@ Result<void> read_letter_prefix(LetterAccess& access, std::vector<NamedLetter>& 
 }
 
 // A missing right to create the settled topic must show before anything is replayed.
-bool replay_needs_marks(const LetterParts& parts, const std::vector<engine::Letter>& letters) {
+bool replay_needs_marks(const LetterParts& parts, const std::vector<engine::Letter>& letters,
+                        const std::vector<NamedLetter>& named) {
+  const auto is_in_log = [](const NamedLetter& one) {
+    return one.copies.front().store.starts_with(log_store_prefix);
+  };
+  if (std::ranges::all_of(named, is_in_log)) return false;
   std::set<std::string> types;
   for (const engine::Letter& letter : letters) types.insert(letter.type);
   return std::ranges::any_of(types, [&parts](const std::string& name) {
@@ -102,9 +107,9 @@ bool replay_needs_marks(const LetterParts& parts, const std::vector<engine::Lett
   });
 }
 
-// Returns true if the letter is settled, but no log remembers that.
+// Returns true if the letter is settled, but no log of its receiver remembers that.
 bool count_letter(management::SettledCounts& counts, LetterAction action, const engine::LetterResult& result,
-                  const LetterPlace& place) {
+                  const engine::Letter& letter, const LetterPlace& place) {
   if (result.outcome == LetterOutcome::done) {
     ++(action == LetterAction::replay ? counts.replayed : counts.discarded);
   } else if (result.outcome == LetterOutcome::failed_again) {
@@ -112,7 +117,8 @@ bool count_letter(management::SettledCounts& counts, LetterAction action, const 
   } else if (result.outcome == LetterOutcome::settled) {
     ++counts.already_settled;
   } else {
-    const bool is_discarded = action == LetterAction::discard && !place.store.starts_with(log_store_prefix);
+    const bool is_discarded =
+        action == LetterAction::discard && place.store != std::string(log_store_prefix) + letter.type;
     ++(is_discarded ? counts.discarded : counts.skipped);
     return is_discarded;
   }
@@ -158,23 +164,23 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
   for (std::size_t i = 0; i < letters->size(); ++i) {
     if (is_unaddressed(access.config(), (*letters)[i])) unaddressed.insert(i);
   }
-  if (!unaddressed.empty() || replay_needs_marks(parts, *letters))
+  if (!unaddressed.empty() || replay_needs_marks(parts, *letters, named))
     SHOAL_TRYV(access.topics().prepare_marks());
   if (action == LetterAction::replay) SHOAL_TRYV(prepare_letters(parts, access, *letters));
   SHOAL_TRY(results, access.deliver(action, letters));
   for (const std::size_t i : unaddressed) results[i].is_durable = false;  // a scan needs the mark
-  std::vector<LetterPlace> marks;
+  std::vector<SettledLetter> marks;
   std::int64_t newest_ms = process::unix_ms();
   for (std::size_t i = 0; i < results.size(); ++i) {
     const std::vector<LetterPlace>& copies = named[indexes[i]].copies;
     if (results[i].outcome == LetterOutcome::retry) {
       settled.remaining.push_back(indexes[i]);
-    } else if (count_letter(settled, action, results[i], copies.front())) {
-      marks.insert(marks.end(), copies.begin(), copies.end());
+    } else if (count_letter(settled, action, results[i], (*letters)[i], copies.front())) {
+      for (const LetterPlace& place : copies) marks.push_back({place, (*letters)[i].id});
       newest_ms = std::max(newest_ms, (*letters)[i].record.timestamp_ms);
     }
   }
-  SHOAL_TRYV(access.topics().mark_settled(std::move(marks), newest_ms));
+  SHOAL_TRYV(access.mark_settled(marks, newest_ms));
   parts.on_settled();
   if (!named.empty() && settled.remaining.size() == named.size())
     return why_unsettled(access, action, letters->front());

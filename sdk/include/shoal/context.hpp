@@ -205,9 +205,10 @@ class Context {
     require(turn_.effects->emit(&turn_, &abi), "emit to sink", sink);
   }
 
-  // Sends a message without waiting for a reply. A tell to a durable type is reliable:
-  // it takes effect exactly once and in order if the sender is durable, and at least once if it is sent from
-  // the turn of a record. Any other tell is delivered at most once.
+  // Sends a message without waiting for a reply. A durable entity's tell takes effect in order: exactly once
+  // at a durable type, and at least once at any other. A non-durable entity's tell to a durable type takes
+  // effect at least once if its turn handles a record or a durable entity's tell. Any other tell is delivered
+  // at most once.
   template <class T>
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const shoal_message abi = encoded_message(to, message, value, options);

@@ -16,13 +16,13 @@ std::string name_of_message(std::uint64_t number, const MessageOracle::Letter& l
 }  // namespace
 
 bool MessageOracle::is_reliable(const Letter& letter) const {
-  return letter.carrier != 0 && is_durable(letter.entity) &&
+  return letter.carrier != 0 && (is_durable(letter.entity) || letter.kind == Kind::tell) &&
          is_durable(sent_.at(letter.carrier).letter.entity);
 }
 
 std::uint64_t MessageOracle::will_send(const Letter& letter) {
   const std::uint64_t number = sent_.size() + 1;
-  sent_[number] = {.letter = letter};
+  sent_[number] = {.letter = letter, .openings = home_of(letter.entity).openings};
   if (!is_durable(letter.entity)) return number;
   LaneOracle::Note note;
   note.entity = letter.entity;
@@ -50,12 +50,16 @@ void MessageOracle::arrived(const Hop& hop, std::string_view bytes) {
 void MessageOracle::opened(Uid host, const std::string& shard) {
   Home& home = homes_[shard];
   if (std::exchange(home.host, host) != host) ++home.moves;
+  ++home.openings;
+}
+
+MessageOracle::Home& MessageOracle::home_of(const std::string& entity) {
+  return homes_[entity.substr(0, entity.find('/') + 1) + entity.back()];
 }
 
 void MessageOracle::note_turn(Uid host, Sent& sent) {
-  const std::string& entity = sent.letter.entity;
   sent.host = host;
-  sent.moves = homes_[entity.substr(0, entity.find('/') + 1) + entity.back()].moves;
+  sent.moves = home_of(sent.letter.entity).moves;
 }
 
 void MessageOracle::emitted(Uid host, std::string_view id, const SunkRecord& record) {
@@ -89,6 +93,8 @@ void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::ui
     note_turn(host, sent);
     return turns_[entity].push_back(number);
   }
+  // A kept tell runs again only in another incarnation of its receiver's shard.
+  if (is_reliable(sent.letter) && (!is_gentle_ || home_of(entity).openings != sent.openings)) return;
   if ((is_gentle_ && !may_repeat_) || sent.letter.kind != Kind::record)
     breach(name_of_message(number, sent.letter) + " runs twice");
 }

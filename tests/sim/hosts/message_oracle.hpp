@@ -73,9 +73,10 @@ class MessageOracle {
     Uid host{};
     Uid first_left{};  // the host from which it has first gone to another one
     std::set<Uid> holders{};
-    std::size_t place = 0;      // among the turns of its entity, from 1
-    std::uint32_t moves = 0;    // of its entity's shard, before it has run
-    bool is_forgotten = false;  // by its sender
+    std::size_t place = 0;       // among the turns of its entity, from 1
+    std::uint32_t moves = 0;     // of its entity's shard, before it has run
+    std::uint32_t openings = 0;  // of that shard, before it was sent
+    bool is_forgotten = false;   // by its sender
     bool is_forgotten_by_holder = false;
     bool is_settled = false;  // it has been checked for loss
   };
@@ -85,8 +86,10 @@ class MessageOracle {
   struct Home {
     Uid host{};
     std::uint32_t moves = 0;
+    std::uint32_t openings = 0;
   };
 
+  Home& home_of(const std::string& entity);
   void note_turn(Uid host, Sent& sent);
   void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
   bool is_reliable(const Letter& letter) const;

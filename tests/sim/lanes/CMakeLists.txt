@@ -20,6 +20,10 @@ shoal_test(sim_letters LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
                    memory_topics.cpp
            LINKS shoal_journal_sim shoal_lanes)
 
+shoal_test(sim_kept_tells LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
+           SOURCES kept/kept_world.cpp kept/kept_world_test.cpp host_succession.cpp memory_topics.cpp
+           LINKS shoal_journal_sim shoal_lanes)
+
 shoal_test(sim_forwarding LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES forwarding/forward_world.cpp forwarding/forward_world_test.cpp host_succession.cpp
                    memory_topics.cpp

@@ -204,9 +204,14 @@ bool PipelineOracle::holds_record(StepNumber number) const {
   return at(number).step.cause == Cause::record && !at(number).step.is_durable();
 }
 
+bool PipelineOracle::is_kept(const Step& tell) const {
+  return tell.cause == Cause::tell && !tell.is_durable() && at(tell.parent).step.is_durable();
+}
+
 bool PipelineOracle::is_reliable(const Step& tell) const {
-  return tell.cause == Cause::tell && tell.is_durable() &&
-         (at(tell.parent).step.is_durable() || holds_record(tell.parent));
+  if (tell.cause != Cause::tell) return false;
+  const Step& sender = at(tell.parent).step;
+  return sender.is_durable() || (tell.is_durable() && (holds_record(tell.parent) || is_kept(sender)));
 }
 
 // Requires: it holds a record. Whether the turns of its tells were committed shows only in the end.
@@ -227,6 +232,8 @@ std::string PipelineOracle::unfinished(StepNumber number) const {
   };
   if (step.cause == Cause::record && effects(number) == 0) return lacks(safe_records, "has not run");
   if (step.parent == 0) return "";
+  if (is_kept(step) && step.ending != Ending::fail && seen.turns > 0 && !seen.is_emitted)
+    return lacks(back_pressure, "has lost its emit");
   const bool is_logged = at(step.parent).step.is_durable();
   const std::size_t sent = effects(step.parent);
   if (is_reliable(step)) {
@@ -263,6 +270,7 @@ void PipelineOracle::check_repeats(StepNumber number) const {
   if (const std::size_t ids = at(number).request_ids.size(); ids > most)
     breach(one_request_id, number, "has " + std::to_string(ids) + " ids, and was committed " + times(most));
   if ((step.cause == Cause::record || at(first).step.retry_for_ms != 0) && !step.is_durable()) return;
+  if (most > 0 && is_kept(step)) return;  // it runs again if its receiver's shard closes
   // A non-durable sender's tell is at-least-once: after a failover, its receiver may forget a silent sender.
   const bool has_silent_senders = has_crashes_ || has_pauses_;
   if (has_silent_senders && most > 0 && is_reliable(step) && !at(step.parent).step.is_durable()) return;

@@ -92,6 +92,7 @@ class PipelineOracle {
   std::size_t effects(StepNumber number) const;
   std::size_t completions(StepNumber number) const;
   bool holds_record(StepNumber number) const;
+  bool is_kept(const Step& tell) const;
   bool is_reliable(const Step& tell) const;
   shoal_status expected_status(StepNumber ask) const;
   bool is_safe(StepNumber number) const;

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/partitions/partition_time.hpp"
 #include "host/features/event_time/lane/partition_times.hpp"
 
@@ -80,7 +81,7 @@ std::uint64_t newest_epoch_of(const WatermarkBoard::Table& table, std::span<cons
 }
 
 // The search ends at a hold that keeps the output watermark where it is, since tells and asks may be many.
-OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
+OutputHold output_hold_of(const Catalogue& catalogue, ShardJournal& journal, std::int64_t input_ms) {
   using enum OutputHold::Kind;
   const std::int64_t output_ms = journal.watermarks().logged().output_ms;
   OutputHold hold{input, input_ms};
@@ -89,6 +90,7 @@ OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
   for (const auto& [target, window] : journal.tells().windows().all()) {
     if (hold.time_ms <= output_ms) break;
     if (window.forwards()) continue;  // those hold the watermarks of their partitions
+    if (window.queue.empty() || holds_kept_tells(catalogue, window)) continue;  // no such receiver is timed
     if (const std::int64_t time_ms = window.queue.earliest_ms(); time_ms < hold.time_ms)
       hold = {tell, time_ms, journal::type_number(window.type), window.shard, "", window.first};
   }
@@ -280,7 +282,7 @@ ShardTimeStatus WatermarkRun::status_of(const TypeView& view, const Shard& shard
     if (records.time_ms <= status.bound.time_ms) status.bound = records;
   }
   next.input_ms = std::max(next.input_ms, status.bound.time_ms);
-  status.hold = output_hold_of(*shard.journal(), next.input_ms);
+  status.hold = output_hold_of(ctx_.catalogue, *shard.journal(), next.input_ms);
   next.output_ms = std::max(next.output_ms, status.hold.time_ms);
   return status;
 }

@@ -49,8 +49,8 @@ void log_ask_letter(SkipScope& scope, const Ask& ask, std::string_view error) {
 // Acknowledgements are cumulative, so only a window's first tell can be given up.
 bool is_undeliverable(const SkipScope& scope, const TellWindows::Window& window) {
   return window.first < window.undeliverable_below && !window.queue.empty() &&
-         find_receivable(scope.ctx.catalogue, receiver_of(scope.shard, window), window.queue.at(0)) ==
-             nullptr;
+         find_receivable(scope.ctx.catalogue, scope.outflow.messages().remote(), scope.shard, window,
+                         window.queue.at(0)) == nullptr;
 }
 
 bool names_window(const SkipScope& scope, const BlockageName& name, const TellWindows::Window& window) {
@@ -59,7 +59,7 @@ bool names_window(const SkipScope& scope, const BlockageName& name, const TellWi
 }
 
 std::string why_undeliverable(const SkipScope& scope, const TellWindows::Window& window) {
-  return fmt::format("type {} is not open, is not durable, or has no message '{}'",
+  return fmt::format("type {} is not open, is no longer durable, or has no message '{}'",
                      receiver_of(scope.shard, window), window.queue.at(0).message);
 }
 
