@@ -123,7 +123,9 @@ class EditLoop {
       const fs::file_time_type built = fs::last_write_time(file, ignored);
       Module& module = modules_.at(file);
       if (std::exchange(module.built, built) == built) continue;
+      const std::set<std::string> former_types = loaded_types(client_);
       const Result<ModuleOverview> loaded = load(file, module);
+      if (loaded) warn_of_dropped_types(client_, former_types);
       has_loaded_all = has_loaded_all && loaded;
       print_result(module, loaded);
     }

@@ -107,7 +107,7 @@ void TomlEditor::erase_item(Item item) {
   erase_line_if_blank(replace(item.begin, after_spaces(item.end), ""));
 }
 
-// Of the empty lines around an erased table, one stays.
+// Of the empty lines around an erased table, one stays, unless it would begin the text.
 void TomlEditor::erase_line_if_blank(std::size_t position) {
   const auto is_blank = [this](std::size_t begin) { return after_spaces(begin) == line_end(begin); };
   const auto next_line = [this](std::size_t from) {
@@ -115,7 +115,8 @@ void TomlEditor::erase_line_if_blank(std::size_t position) {
   };
   std::size_t begin = line_begin(position);
   if (text_.empty() || !is_blank(begin)) return;
-  const std::size_t end = next_line(position);
+  std::size_t end = next_line(position);
+  if (begin == 0 && is_blank(end)) end = next_line(end);
   if (begin > 0 && is_blank(line_begin(begin - 1)) && is_blank(end)) begin = line_begin(begin - 1);
   splice(begin, end, "");
 }

@@ -109,8 +109,10 @@ Arrival arrival_of(const config::Config& config, Way way, std::string_view shape
     for (const StoredValue& value : running.of(name).values) type.carried.push_back(value.written());
   }
   for (const config::EntityType& type : config.types) {
-    if (type.durability != config::Durability::none && !names.contains(type.name))
-      arrival.other_logs.push_back(log_name_of(config, type.name));
+    std::string log = log_name_of(config, type.name);
+    if (type.durability != config::Durability::none &&
+        std::ranges::count(arrival.types, log, &Arrival::Type::log) == 0)
+      arrival.other_logs.push_back(std::move(log));
   }
   return arrival;
 }

@@ -51,6 +51,7 @@ ModuleLoading::ModuleLoading(Options options)
                 std::bind_front(&ModuleLoading::source_of, this),
                 std::bind_front(&ModuleLoading::is_wanted, this), options_.on_strategies,
                 node_.module_load_timeout_ms, options_.types.lanes,
+                std::bind_front(&ShapeGuard::check_renames, &shapes_),
                 std::bind_front(&ShapeGuard::admit, &shapes_)}),
       deployer_({node_.name, node_.module_trial_ms, &runtime_, &peers_, options_.store, log_info, log_warning,
                  node_.module_load_timeout_ms,

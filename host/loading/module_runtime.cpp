@@ -129,9 +129,21 @@ void ModuleRuntime::start_load(const std::string& module, const deployment::File
   options_.thread->put(source ? source.value().place.path : "", std::move(job));
 }
 
-// The shapes come last, because the catalog must not list those of a generation that cannot run.
+// Renames come first, because admitting a type creates its log, and `renamed_from` could not abandon that
+// one.
 void ModuleRuntime::admit(const Loaded& loaded, const std::shared_ptr<const config::Config>& config,
                           const Done& done) {
+  options_.check_renames(loaded.file, loaded.begun.generation, config,
+                         [this, loaded, config, done](const Result<void>& checked) {
+                           if (checked) return admit_contents(loaded, config, done);
+                           retired_.push_back(loaded.begun);
+                           done(checked);
+                         });
+}
+
+// The shapes come last, because the catalog must not list those of a generation that cannot run.
+void ModuleRuntime::admit_contents(const Loaded& loaded, const std::shared_ptr<const config::Config>& config,
+                                   const Done& done) {
   const auto admit_types = [&](const modules::Registry::Types& types) {
     return options_.types->admit(types, *config);
   };

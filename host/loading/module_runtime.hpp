@@ -56,10 +56,10 @@ class ModuleRuntime : public deployment::Runtime {
     // How long the input of a module that starts on trial waits for the fallback to get ready.
     std::int64_t fallback_timeout_ms = 0;
     engine::LaneGroup* lanes = nullptr;
-    // The last check of a load (see ShapeGuard::admit).
-    std::function<void(const deployment::File&, std::shared_ptr<const modules::Generation>,
-                       std::shared_ptr<const config::Config>, Done)>
-        admit_shapes;
+    using Check = std::function<void(const deployment::File&, std::shared_ptr<const modules::Generation>,
+                                     std::shared_ptr<const config::Config>, Done)>;
+    Check check_renames;  // the first check of a load (see ShapeGuard)
+    Check admit_shapes;   // the last one
   };
 
   explicit ModuleRuntime(Options options) : options_(std::move(options)) {}
@@ -139,6 +139,8 @@ class ModuleRuntime : public deployment::Runtime {
   Result<Begun> begin(const std::string& module, const Source& source, const std::optional<Trial>& trial,
                       const std::string& tried, const std::optional<EndedGenerations::Ended>& reserve) const;
   void admit(const Loaded& loaded, const std::shared_ptr<const config::Config>& config, const Done& done);
+  void admit_contents(const Loaded& loaded, const std::shared_ptr<const config::Config>& config,
+                      const Done& done);
   void add(Loaded loaded, const config::Config& config);
   bool is_former(const std::string& module, const deployment::File& file) const;
   bool awaits_reserve(const std::string& sha256) const;

@@ -39,13 +39,6 @@ Arrival arrival_of(const config::Config& config, Arrival::Way way, const modules
   return arrival;
 }
 
-std::vector<deployment::Conflict> conflicts_of(const ShapeCatalog& catalog, const Arrival& arrival,
-                                               const std::vector<std::string>& consents) {
-  std::vector<deployment::Conflict> conflicts = catalog.renames(arrival, consents);
-  std::ranges::move(catalog.conflicts(arrival, consents), std::back_inserter(conflicts));
-  return conflicts;
-}
-
 }  // namespace
 
 ShapeGuard::ShapeGuard(Options options)
@@ -96,6 +89,13 @@ std::vector<std::string> ShapeGuard::consents_for(const deployment::File& file,
   return consents;
 }
 
+void ShapeGuard::check_renames(const deployment::File& file,
+                               std::shared_ptr<const modules::Generation> generation,
+                               std::shared_ptr<const config::Config> config, deployment::Runtime::Done done) {
+  judge(admissions_.emplace_back(
+      Admission{file, std::move(generation), std::move(config), std::move(done), Check::renames}));
+}
+
 void ShapeGuard::admit(const deployment::File& file, std::shared_ptr<const modules::Generation> generation,
                        std::shared_ptr<const config::Config> config, deployment::Runtime::Done done) {
   judge(admissions_.emplace_back(Admission{file, std::move(generation), std::move(config), std::move(done)}));
@@ -117,7 +117,9 @@ void ShapeGuard::judge(Admission& admission) {
     admission.is_calling = false;
     if (!catalog) return;
     notes_.erase(admission.generation->id());
-    const std::vector<deployment::Conflict> conflicts = conflicts_of(catalog.value(), arrival, consents);
+    const std::vector<deployment::Conflict> conflicts = admission.check == Check::renames
+                                                            ? catalog.value().renames(arrival, consents)
+                                                            : catalog.value().conflicts(arrival, consents);
     if (conflicts.empty()) return std::exchange(admission.done, {})(success());
     // The file has become the cluster's, so an image with a lower application.version would not replace it.
     const bool is_stored = arrival.way == Arrival::Way::start && admission.file.revision > 1 &&
@@ -126,13 +128,14 @@ void ShapeGuard::judge(Admission& admission) {
                   {})(error(ErrorCode::refused, "{}{}", text_of(conflicts),
                             is_stored ? "; `shoal app rollback --yes` returns to the former revision" : ""));
   };
-  // No revision has seen a file that has changed at its path, so a renamed type in it is not durable yet.
-  const bool may_rename = generation.sha256() != admission.file.sha256 && !arrival.other_logs.empty();
-  if (!arrival.has_logs() && !may_rename) return conclude(ShapeCatalog());
+  const bool may_rename = arrival.way == Arrival::Way::start && !arrival.other_logs.empty();
+  if (!arrival.has_logs() || (admission.check == Check::renames && !may_rename))
+    return conclude(ShapeCatalog());
   admission.is_calling = true;
+  if (admission.check == Check::renames) return read(conclude);
   update(
       [arrival, consents](ShapeCatalog& catalog) {
-        if (conflicts_of(catalog, arrival, consents).empty()) catalog.accept(arrival);
+        if (catalog.conflicts(arrival, consents).empty()) catalog.accept(arrival);
       },
       conclude);
 }
@@ -161,7 +164,7 @@ void ShapeGuard::poll() {
   admissions_.remove_if([](const Admission& admission) { return !admission.done; });
   if (process::steady_ms() < due_ms_) return;
   for (Admission& admission : admissions_) {
-    if (!admission.is_calling) judge(admission);
+    if (admission.done && !admission.is_calling) judge(admission);
   }
   if (options_.store == nullptr || !options_.deployer->is_current()) return;
   for (const deployment::Target& target : options_.controller->keeper().newest().targets) {

@@ -39,6 +39,10 @@ class ShapeGuard {
 
   explicit ShapeGuard(Options options);
 
+  // Fails with `refused` if the generation seems to rename a durable type, and no consent allows that type's
+  // removal. It changes nothing, and is otherwise like `admit`.
+  void check_renames(const deployment::File& file, std::shared_ptr<const modules::Generation> generation,
+                     std::shared_ptr<const config::Config> config, deployment::Runtime::Done done);
   // Fails with `refused` if the generation would misread stored data, and no consent allows that. Otherwise
   // `done` is called once the catalog has what the generation writes. It waits while the journal is
   // unavailable, except for a rollback. `config` is that of the generation's revision.
@@ -55,11 +59,13 @@ class ShapeGuard {
 
  private:
   using Edit = std::function<void(deployment::ShapeCatalog&)>;
+  enum class Check : std::uint8_t { renames, shapes };
   struct Admission {
     deployment::File file;
     std::shared_ptr<const modules::Generation> generation;
     std::shared_ptr<const config::Config> config;
     deployment::Runtime::Done done;  // empty once it has been called
+    Check check = Check::shapes;
     bool is_calling = false;
   };
   // What the catalog was last told about a module's destination.

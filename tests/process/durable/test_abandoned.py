@@ -20,6 +20,7 @@ IDS = [f"id{number}" for number in range(8)]
 DURABLE = {"durability": "state", "shards": 4}
 EVENTS = {**DURABLE, "durability": "events"}
 RENAMED = {**DURABLE, "renamed_from": "register"}
+NEW_TABLE = '[types.registry]\ndurability = "state"\n'
 
 
 def renamed_module(folder, module=DURABLE_MODULE, old="register", new="registry"):
@@ -116,7 +117,9 @@ class Abandoned(unittest.TestCase):
         self.add(renamed, "registry", 2)
         renamed.kill()
         self.expect_refused(self.host(self.renamed, registry=DURABLE), "registry", "in the log register", way)
-        self.expect_refused(self.host(registry=RENAMED), "register", "a module still provides type register")
+        unchanged = shutil.copy(DURABLE_MODULE, self.files / "module.so")  # which gets no implicit tables
+        former_code = self.host(str(unchanged), registry=RENAMED)
+        self.expect_refused(former_code, "register", "a module still provides type register")
         self.run_once(renamed, "registry", 3)
 
     def test_a_cluster_refuses_and_renames_likewise(self):
@@ -178,6 +181,8 @@ class InFiles(Abandoned):
         host = self.host(str(path), register=DURABLE)
         self.run_once(host, "register", 1)
         shutil.copy(self.renamed, path)
+        self.expect_refused(host, "registry", "type registry has state", 'add durability = "state"')
+        edit(host, "[types.register]", NEW_TABLE + "[types.register]")
         ways = ('renamed_from = "register"', 'application.allow = ["remove=register"]')
         self.expect_why(host.start(), "registry", "no longer has the durable type register", *ways)
         return host
@@ -185,7 +190,7 @@ class InFiles(Abandoned):
     def test_a_file_that_is_replaced_at_its_path_renames_no_type_silently(self):
         host = self.replace_the_file_at_its_path()
         self.assertEqual(0, host.stop())
-        edit(host, "[types.register]", '[types.registry]\nrenamed_from = "register"')
+        edit(host, NEW_TABLE + "[types.register]", '[types.registry]\nrenamed_from = "register"')
         self.run_once(host, "registry", 2)
 
     def test_a_file_that_is_replaced_at_its_path_runs_with_the_consent(self):
