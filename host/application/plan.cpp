@@ -324,7 +324,9 @@ class Planner {
     plan_.reopened_types.insert(type);
     const RunningType* running = find_running(type);
     // A type that the application has not named may be loaded without being open.
-    const bool is_named = from_.find(Kind::type, type) != nullptr || has_source(from_, type);
+    Element table = table_of(from_, type);
+    if (!is_durable(table)) table.keys.erase("durability");
+    const bool is_named = !table.keys.empty() || has_source(from_, type);
     if (running == nullptr || (running->shards == 0 && !is_named)) return;
     const std::uint64_t pause_ms = handover_ms + running->entities_max / entities_per_ms;
     const std::uint64_t seconds = (pause_ms + 500) / 1'000;
