@@ -264,7 +264,7 @@ TEST_P(AbiNumber, OfAnotherKindIsRefusedByName) {
   const std::string& message = generation.error().message;
   EXPECT_NE(message.find(module_path(name).string()), std::string::npos) << message;
   EXPECT_NE(message.find(said), std::string::npos) << message;
-  EXPECT_NE(message.find("revision 3"), std::string::npos) << "the host's own number is missing: " << message;
+  EXPECT_NE(message.find("revision 4"), std::string::npos) << "the host's own number is missing: " << message;
   EXPECT_EQ(registry_->find_type("plain"), nullptr);
   EXPECT_TRUE(registry_->list().empty());
 

@@ -120,7 +120,7 @@ TEST_F(RefusedModules, WrongMagic) {
 TEST_F(RefusedModules, NewerAbi) {
   EXPECT_THAT(
       refusal(test_module("newer_abi")),
-      names(test_module("newer_abi"), "built for ABI revision 99, this host has revision 3: rebuild"));
+      names(test_module("newer_abi"), "built for ABI revision 99, this host has revision 4: rebuild"));
 }
 
 TEST_F(RefusedModules, OlderAbi) {

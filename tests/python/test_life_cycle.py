@@ -114,7 +114,6 @@ class LifeCycle(ScriptedCase):
         self.start(bundle(SOURCE + classes), types)
         refusal = self.failure("ctx.emit('out', 1)", "1", "job")
         self.assertIn("no default key: pass key=", refusal)
-        self.assertNotIn("no worker with this id", refusal)
         self.assertIn("there is no sink", self.failure("ctx.emit('out', 1, key='alice')", "0", "job"))
         for kind in ("script", "numbered", "waiter"):
             self.assertIn("there is no sink", self.failure("ctx.emit('out', 1)", "0", kind))

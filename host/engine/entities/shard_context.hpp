@@ -154,6 +154,7 @@ class ShardContext : public ShardOptions {
   [[gnu::always_inline]] void begin(Turn& turn, const Input& input) const {
     turn.begin(id, input);
     turn.set_shard_count(shard_count_);
+    turn.set_is_worker(worker_ != nullptr);
     turn.entity().type = &generations().old_type();  // a placeholder until the entity is known
     if (journal || turn.durable() != nullptr) [[unlikely]] {
       direct_outputs(turn);

@@ -104,6 +104,7 @@ class Turn {
   void set_tag(std::uint64_t tag) { tag_ = tag; }
   // Sets the shard count of the entity's type.
   void set_shard_count(std::uint32_t count) { abi_.shard_count = count; }
+  void set_is_worker(bool is_worker) { abi_.is_worker = is_worker ? 1 : 0; }
   // Called after `begin` if the entity's type is timed.
   void set_timing(shoal_timing timing) {
     abi_.timing = timing;

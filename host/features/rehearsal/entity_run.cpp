@@ -144,6 +144,7 @@ void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64
                                       .replicas = &version_.replicas});
   turn_->send_to(outputs_, settings_.is_durable ? &durable_ : nullptr);
   turn_->set_shard_count(settings_.shards);
+  turn_->set_is_worker(settings_.partitioner == shoal::detail::worker_partitioner);
   turn_->begin_batch((version_.sample.unix_ms + static_cast<std::int64_t>(number)) * engine::ns_per_ms, 0);
   engine::Input input{entity_.id, engine::OwnCall{.event_time_ms = alarm_ms}};
   if (record != nullptr) input.content = engine::RecordView{record};

@@ -1,9 +1,6 @@
 #include "turn_object.hpp"
 
-#include <cstdint>
 #include <vector>
-
-#include "shoal/detail/abi_bytes.hpp"
 
 namespace shoal::python {
 namespace {
@@ -20,26 +17,12 @@ Struct sized() {
 
 PyObject* get_id(const shoal_turn& turn, PyObject*) { return to_python(turn.entity_id); }
 
-// A worker gets records with any key. For another entity, the id is the record's key or is derived from it.
+// A worker gets records with any key, and its id is no key. For another entity, the id is the record's key or
+// is derived from it.
 PyObject* get_key(const shoal_turn& turn, PyObject* keeps_key) {
   const shoal_record* record = turn.record;
-  if (record == nullptr) return Py_NewRef(Py_Ellipsis);
+  if (record == nullptr) return turn.is_worker != 0 ? Py_NewRef(Py_Ellipsis) : to_python(turn.entity_id);
   return to_python(keeps_key == Py_True || record->entity_id.data == nullptr ? record->key : turn.entity_id);
-}
-
-// A turn does not say whether its entity is a worker, but `tell` does: only a type with workers answers a
-// number that is no worker's id with NOT_FOUND. Any other type refuses the unknown codec, so nothing is sent.
-PyObject* has_workers(const shoal_turn& turn, PyObject* arguments) {
-  auto probe = sized<shoal_message>();
-  if (!PyArg_ParseTuple(arguments, "O&O&", borrow_bytes, &probe.type, borrow_bytes, &probe.message))
-    return nullptr;
-  probe.codec = UINT32_MAX;
-  probe.body = probe.id = detail::to_abi("0");
-  if (turn.effects->tell(&turn, &probe) != SHOAL_STATUS_INVALID_ARGUMENT) return Py_NewRef(Py_False);
-  probe.id = detail::to_abi("2147483647");
-  if (turn.effects->tell(&turn, &probe) != SHOAL_STATUS_NOT_FOUND) return Py_NewRef(Py_False);
-  turn.effects->set_error(&turn, {});  // or the host would append this refusal to the turn's error
-  return Py_NewRef(Py_True);
 }
 
 PyObject* get_origin(const shoal_turn& turn, PyObject*) {
@@ -171,7 +154,6 @@ Object make_turn_class() {
   static PyMethodDef methods[] = {
       turn_method<get_id>("_id", METH_NOARGS),
       turn_method<get_key>("_key", METH_O),
-      turn_method<has_workers>("_has_workers", METH_VARARGS),
       turn_method<get_origin>("_origin", METH_NOARGS),
       turn_method<get_times>("_times", METH_NOARGS),
       turn_method<get_expects_reply>("_expects_reply", METH_NOARGS),

@@ -94,7 +94,6 @@ class Context(Turn, Generic[Settings]):
     """The type's `[types.NAME.config]`, as its `settings` class or else a dict. Do not change it."""
 
     _continuations: dict[tuple[str, str], Method]
-    _own_address: tuple[str, str]  # the type's name, and that of any of its messages
 
     @property
     def id(self) -> str:
@@ -149,20 +148,20 @@ class Context(Turn, Generic[Settings]):
         `key` defaults to the entity's id, but in a worker to the key of the turn's record. Without a record,
         a worker has to pass it. `timestamp` (an int is Unix ms) defaults to the turn's event time.
         """
-        raw_key = self._key(False) if key is ... else None if key is None else encode_id(key)
-        if raw_key is ...:
-            raw_key = self._id_as_key("pass key=, or key=None; an ask with a `parallelism` keeps its record")
+        if key is ...:
+            advice = "pass key=, or key=None; an ask with a `parallelism` keeps its record"
+            raw_key = self._default_key(False, advice)
+        else:
+            raw_key = None if key is None else encode_id(key)
         time_ms = -1 if timestamp is None else to_ms(timestamp)
         if timestamp is not None and time_ms < 0:
             raise ValueError("a record's timestamp cannot be before 1970")
         self._produce(sink, raw_key, *encode_body(value), (*headers.items(),) if headers else (), time_ms)
 
-    def _id_as_key(self, advice: str) -> bytes:
-        """Return the default key of a turn without a record. A worker's id begins with its number."""
-        id = self._id()
-        if id[:1].isdigit() and self._has_workers(*self._own_address):
+    def _default_key(self, keeps_key: bool, advice: str) -> bytes | None:
+        if (key := self._key(keeps_key)) is ...:
             raise EffectError(f"cannot emit: a worker's turn without a record has no default key: {advice}")
-        return id
+        return key
 
     def _produce(
         self, sink: str, key: bytes | None, codec: int, body: bytes | None, pairs: Headers, time_ms: int

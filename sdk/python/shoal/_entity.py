@@ -117,8 +117,7 @@ def flow_class(function: Any) -> type["Entity"]:
     def run(self: Entity, ctx: Context, body: Any) -> None:
         for result in function(body) if is_generator else (function(body),):
             if result is not None:
-                if (key := ctx._key(True)) is ...:
-                    key = ctx._id_as_key("feed the flow from a source, or make it an entity that passes key=")
+                key = ctx._default_key(True, "feed the flow from a source, or use a class that passes key=")
                 ctx._produce(sink, key, *encode_body(result), (), -1)
 
     hint = typing.get_type_hints(function, include_extras=True).get(parameters[0], Any)

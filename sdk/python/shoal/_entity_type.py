@@ -142,7 +142,7 @@ class EntityType:
     def context_class(self, base: type, config: bytes) -> type:
         settings = decode_settings(config, self.cls.__settings__, f"types.{self.name}.config")
         body = {"__slots__": (), "settings": settings, "_continuations": self.continuations}
-        return type("Context", (base,), body | {"_own_address": (self.name, self._bodies[0][0])})
+        return type("Context", (base,), body)
 
     def initial_state(self) -> bytes:
         return encode_exactly(self.cls())

@@ -66,11 +66,8 @@ class SimulatedTurn(Context[Any]):
 
     def _key(self, keeps_key: bool) -> bytes | EllipsisType | None:
         if not (record := self.input.record):
-            return ...
+            return ... if self.input.is_for_worker else self._id()
         return record[4] if keeps_key or self.input.is_for_worker else self._id()
-
-    def _has_workers(self, type_name: str, message: str) -> bool:
-        return self.input.is_for_worker
 
     def _origin(self) -> int:
         return 0

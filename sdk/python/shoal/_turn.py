@@ -25,11 +25,10 @@ class Turn(ABC):
 
     @abstractmethod
     def _key(self, keeps_key: bool) -> bytes | EllipsisType | None:
-        """Return the entity's id, or the record's key in a worker or with `keeps_key`; `...` if no record."""
+        """Return the entity's id, or the record's key in a worker or with `keeps_key`.
 
-    @abstractmethod
-    def _has_workers(self, type_name: str, message: str) -> bool:
-        """Return whether the entity's type, which has this name and this message, has workers."""
+        A worker's turn without a record has no key, and gets `...`.
+        """
 
     @abstractmethod
     def _origin(self) -> int: ...

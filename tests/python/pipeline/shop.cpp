@@ -21,7 +21,7 @@ struct Sale {
   SHOAL_FIELDS(Sale, number, customer, cents)
 };
 
-struct Look {};
+struct Balance {};
 
 struct Total {
   std::int64_t cents = 0;
@@ -45,7 +45,7 @@ struct Account {
     ++receipts;
     ctx.tell({"mailer", ctx.id()}, "send", std::int64_t{std::stoll(std::string(timer.name()))});
   }
-  Pair on(shoal::Context&, const Look&) const { return {cents, receipts}; }
+  Pair on(shoal::Context&, const Balance&) const { return {cents, receipts}; }
 };
 
 struct Route {
@@ -70,6 +70,6 @@ struct Till {
 
 SHOAL_MODULE("shop", "1.0.0",
              shoal::entity<Mailer>("mailer").on<std::int64_t>("send", shoal::json).blocking(),
-             shoal::entity<Account>("account").on<Sale>("book", shoal::json).on<Look>("look", shoal::json),
+             shoal::entity<Account>("account").on<Sale>("book", shoal::json).on<Balance>("look", shoal::json),
              shoal::entity<Route>("route").on<Sale>("sale", shoal::json),
              shoal::entity<Till>("till").on<Sale>("sale", shoal::json))

@@ -198,7 +198,8 @@ typedef struct shoal_effects {
   shoal_status (*emit)(const struct shoal_turn* turn, const shoal_emit* emit);
   /* Sends a message without waiting for a reply. A tell to a durable type is reliable, unless it has the
    * flag ONLY_IF_ACTIVE: it takes effect exactly once and in order if the sender is durable, and at least
-   * once if it is sent from the turn of a record. Any other tell is delivered at most once. */
+   * once if it is sent from the turn of a record. A durable sender's tell to another type runs at least once.
+   * Any other tell is delivered at most once. */
   shoal_status (*tell)(const struct shoal_turn* turn, const shoal_message* message);
   /* Sends a request. Every ask results in exactly one `on_reply`, which activates the entity if necessary.
    * A durable entity's ask is part of its turn's log record, and survives a crash or a shard move. */
@@ -307,6 +308,8 @@ typedef struct shoal_turn {
    * on towards a type downstream. */
   int64_t watermark_ms;
   shoal_decoded* decoded; /* may be NULL */
+  uint32_t is_worker;     /* 1 if the entity is a worker, whose id is a number and not a key */
+  uint32_t reserved;
 } shoal_turn;
 
 /* Values for shoal_message_type.flags. */

@@ -14,7 +14,7 @@ extern "C" {
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
 /* The ABI revision. A host loads the modules of its own revision, back to the previous release's. */
-#define SHOAL_ABI UINT32_C(3)
+#define SHOAL_ABI UINT32_C(4)
 
 #define SHOAL_MODULE_ENTRY_NAME "shoal_module_entry"
 

@@ -68,6 +68,7 @@ SHOAL_DETAIL_KIT TurnStart Kit::start_of(shoal_phase phase, const std::string& i
                                   "'; its ids are 0 to " + std::to_string(*workers_ - 1));
   made.shard = *number;
   made.shard_count = *workers_;
+  made.is_worker = true;
   return made;
 }
 

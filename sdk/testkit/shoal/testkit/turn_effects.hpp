@@ -477,6 +477,7 @@ inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& enviro
   abi_.expects_reply = start.ask_number ? 1 : 0;
   abi_.shard = start.shard;
   abi_.shard_count = start.shard_count;
+  abi_.is_worker = start.is_worker ? 1 : 0;
   abi_.timing = start.timing;
   abi_.event_time_ms = abi_time(start.event_time);
   abi_.watermark_ms = std::max(abi_.event_time_ms, abi_time(start.watermark));

@@ -62,6 +62,7 @@ struct TurnStart {
   std::optional<std::uint64_t> ask_number;
   std::uint32_t shard = 0;
   std::uint32_t shard_count = 1;
+  bool is_worker = false;
   std::optional<Timestamp> event_time = {};
   std::optional<std::string> request_id = {};
   std::uint32_t timing = SHOAL_TIMING_NONE;

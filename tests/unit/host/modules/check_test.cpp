@@ -26,7 +26,7 @@ TEST(CheckTest, GoodModulePasses) {
   EXPECT_EQ(report.exit_code(), 0);
   EXPECT_THAT(report.text,
               AllOf(HasSubstr(test_module("everything").string()), HasSubstr("everything 1.0.0"),
-                    HasSubstr("revision 3"), HasSubstr("state version 1"), HasSubstr("add (json)"),
+                    HasSubstr("revision 4"), HasSubstr("state version 1"), HasSubstr("add (json)"),
                     HasSubstr("added version 1"), HasSubstr("unmaps      yes"),
                     HasSubstr("exports     shoal_module_entry\n"), Not(HasSubstr("problem:"))));
 }
@@ -78,7 +78,7 @@ TEST(CheckTest, NamesThreadLocalDestructor) {
 
 TEST(CheckTest, NamesRefusedHandshake) {
   EXPECT_THAT(check("newer_abi").text, HasSubstr("problem: module file " + test_module("newer_abi").string() +
-                                                 ": built for ABI revision 99, this host has revision 3"));
+                                                 ": built for ABI revision 99, this host has revision 4"));
 }
 
 TEST(CheckTest, SaysToRebuildAModuleThatIsTooOld) {

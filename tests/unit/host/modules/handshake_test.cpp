@@ -42,8 +42,8 @@ TEST_F(ModuleTableTest, GoodOnePasses) { EXPECT_EQ(refusal(), ""); }
 TEST_F(ModuleTableTest, HandshakeComesFirst) {
   module_.id = nullptr;
   module_.size = 16;
-  module_.abi = 4;
-  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 4, this host has revision 3"));
+  module_.abi = 5;
+  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 5, this host has revision 4"));
   module_.magic = 0;
   EXPECT_THAT(refusal(), HasSubstr("wrong magic number"));
 }
