@@ -5,6 +5,7 @@ shoal_library(shoal_loading PRECOMPILED lanes
     loading_status.cpp
     module_files.cpp
     module_fit.cpp
+    module_info.cpp
     module_loading.cpp
     module_runtime.cpp
     module_trial.cpp

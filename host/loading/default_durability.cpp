@@ -10,6 +10,7 @@
 #include "host/config/needed_logs.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/loading/module_fit.hpp"
+#include "host/loading/type_policies.hpp"
 
 namespace shoal::control {
 
@@ -67,6 +68,8 @@ application::DefaultDurability default_durability(const config::Config& config, 
   application::DefaultDurability durable{is_event_sourced ? "events" : "state", type.has_state};
   if (durability_of(config, name) != config::Durability::none) return durable;
   if (!type.has_state && (!has_source(config, name) || has_own_offsets(config, name))) return {};
+  if (const Result<void> checked = check_no_heir(config, name); !checked)
+    return {"", type.has_state, checked.error().message};
   const std::string obstacle = why_not_durable(config, name, type);
   // A type with alarms cannot start before the application gives it event time.
   if (is_unused(config, name, type) && (!obstacle.empty() || type.handlers.contains("on_alarm"))) return {};

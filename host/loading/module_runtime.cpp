@@ -8,6 +8,7 @@
 
 #include "host/engine/turns/crash_report.hpp"
 #include "host/loading/module_fit.hpp"
+#include "host/loading/module_info.hpp"
 #include "host/loading/restart_advice.hpp"
 #include "host/process/clock.hpp"
 
@@ -22,21 +23,6 @@ using Begun = modules::Registry::Begun;
 std::shared_ptr<const modules::EntityType> type_named(const Begun& begun, const std::string& name) {
   const auto found = std::ranges::find_if(begun.types, [&](const auto& type) { return type->name == name; });
   return found == begun.types.end() ? nullptr : *found;
-}
-
-management::ModuleInfo info_of(const Begun& begun) {
-  const modules::Generation& loaded = *begun.generation;
-  management::ModuleInfo info{loaded.id(),
-                              loaded.version(),
-                              loaded.built_with(),
-                              loaded.sha256(),
-                              loaded.source(),
-                              loaded.number().value,
-                              {}};
-  for (const auto& type : begun.types) info.types.push_back(type->name);
-  for (const modules::Strategy& strategy : begun.strategies) info.strategies.push_back(strategy.name);
-  for (const auto& format : begun.formats) info.formats.push_back(format->name);
-  return info;
 }
 
 std::string not_ready_reason(const Begun& begun) {
@@ -353,7 +339,7 @@ void ModuleRuntime::publish() {
     formats.insert(formats.end(), used.formats.begin(), used.formats.end());
     for (const Begun* begun : {&running.old_one, &running.new_one}) {
       if (!begun->generation) continue;
-      listed.push_back(info_of(*begun));
+      listed.push_back(module_info_of(*begun));
       if (begun->strategies.empty()) measured.push_back(begun->generation);
     }
   }
@@ -458,7 +444,7 @@ void ModuleRuntime::poll() {
     const std::string path = begun.generation->source();
     ending_.insert(begun.generation->sha256());
     options_.thread->put(path, [this, ending = std::move(begun)]() mutable {
-      const management::ModuleInfo info = info_of(ending);
+      const management::ModuleInfo info = module_info_of(ending);
       EndedGenerations::Ended ended{info.id, info.sha256, ending.generation->mapping()};
       ending = {};
       spdlog::info("generation {} of module {} {} has been unloaded", info.generation, info.id, info.version);

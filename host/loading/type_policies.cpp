@@ -212,14 +212,19 @@ Result<void> check_settings(const config::Config& config, const modules::Registr
   return success();
 }
 
-Result<engine::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
-  const config::EntityType* heir = type_of_log(config, type.name);
-  if (heir != nullptr && heir->name != type.name) {
+Result<void> check_no_heir(const config::Config& config, const std::string& type) {
+  const config::EntityType* heir = type_of_log(config, type);
+  if (heir != nullptr && heir->name != type) {
     return error(ErrorCode::bad_config,
                  "types.{0}.renamed_from is \"{1}\", but a module still provides type {1}: use the module's "
                  "version that has type {0} instead, or remove that key",
-                 heir->name, type.name);
+                 heir->name, type);
   }
+  return success();
+}
+
+Result<engine::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
+  SHOAL_TRYV(check_no_heir(config, type.name));
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   SHOAL_TRYV(read_replication(config, type, policy));
   read_pipeline(config, type.name, policy);

@@ -20,4 +20,8 @@ bool is_unused(const config::Config& config, const modules::EntityType& type);
 // Fails unless each used type of a module fits its settings. A module whose types are all unused fails too.
 Result<void> check_settings(const config::Config& config, const modules::Registry::Types& types);
 
+// Fails with bad_config if another type is configured to continue the log of this one, which a module
+// provides.
+Result<void> check_no_heir(const config::Config& config, const std::string& type);
+
 }  // namespace shoal::control

@@ -119,7 +119,8 @@ class Abandoned(unittest.TestCase):
         self.expect_refused(self.host(self.renamed, registry=DURABLE), "registry", "in the log register", way)
         unchanged = shutil.copy(DURABLE_MODULE, self.files / "module.so")  # which gets no implicit tables
         former_code = self.host(str(unchanged), registry=RENAMED)
-        self.expect_refused(former_code, "register", "a module still provides type register")
+        self.assertEqual(78, former_code.start().process.wait(60))
+        former_code.says("a module still provides type register")
         self.run_once(renamed, "registry", 3)
 
     def test_a_cluster_refuses_and_renames_likewise(self):
