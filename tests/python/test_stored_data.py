@@ -42,9 +42,9 @@ SUBTLE_CHANGES = (
 
 
 class Python(ScriptedCase):
-    def start_account(self, source):
+    def start_account(self, source, more=None):
         tables = {"modules": [{"path": bundle(source)}], "types.account": DURABLE, "journal": {"mode": "on"}}
-        self.host = self.enterContext(Host(tables, accept_modules=True)).start_ready()
+        self.host = self.enterContext(Host(tables | (more or {}), accept_modules=True)).start_ready()
 
     def test_subtle_changes(self):
         for former, new, refusal in SUBTLE_CHANGES:
@@ -54,14 +54,14 @@ class Python(ScriptedCase):
                 self.assertIn(refusal or " compatible", self.shoal(*words, code=1 if refusal else 0))
 
     def test_a_hot_loaded_type_that_takes_over_another_log(self):
-        self.start_account(ACCOUNT.format("Account", "Value = int"))
+        self.start_account(ACCOUNT.format("Account", "Value = int"), {"types.wallet": {"durability": "none"}})
         renamed = bundle(ACCOUNT.format("Wallet", "Value = str"))
         self.shoal("module", "load", renamed, "--allow", "drop-type")
         self.assertEqual(0, self.host.stop())
-        self.assertEqual(0, self.host.run_with_configuration("journal", "delete", "wallet", "--yes")[0])
         file = self.host.folder / "shoal.toml"
         table = '[types.wallet]\nrenamed_from = "account"'
-        file.write_text(file.read_text(encoding="utf-8").replace("[types.account]", table), encoding="utf-8")
+        text = file.read_text(encoding="utf-8").replace('[types.wallet]\ndurability = "none"\n', "")
+        file.write_text(text.replace("[types.account]", table), encoding="utf-8")
         self.host.start().says("type wallet would misread its states")
 
 
