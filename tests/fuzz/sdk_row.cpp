@@ -39,7 +39,7 @@ void run(std::string_view input) {
   check_key<std::string>(parts);
   check_key<std::tuple<std::string, std::int16_t, std::string>>(parts);
 
-  const detail::CollectionEntry lots[] = {{"lots", {}, &detail::write_row_value<std::int64_t, Lot>}};
+  const detail::CollectionEntry lots[] = {{"lots", &detail::write_row_value<std::int64_t, Lot>}};
   Buffer out;
   detail::write_row_json({detail::to_abi(key), detail::to_abi(input.substr(key.size()))}, lots, out);
   require(is_json(out.view()), "every row is described as JSON");
