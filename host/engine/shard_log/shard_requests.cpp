@@ -106,6 +106,12 @@ bool asks_for_retry(const Turn& turn) {
   return answer != nullptr && !answer->is_message() && asks_for_retry(answer->status());
 }
 
+// Such a reply is logged with its turn's effects, but must not refuse the caller for a day.
+void shorten(StoredKeys::Place& place, std::int64_t retention_ms) {
+  place.expires_ms -= stored_key_retention_ms - retention_ms;
+  place.reply_expires_ms = place.expires_ms;
+}
+
 // An ask that is in progress has its own key, so that the slot keeps the outcome of the previous ask. If this
 // ask ends without an effect, that outcome must still stop a delayed attempt of the previous one.
 RequestKey running_key_of(const auto& name) {
@@ -291,6 +297,7 @@ void ShardRequests::prepare_deferred(const Turn& turn) {
       prepared_.push_back({.key = {},
                            .entry = {waiting->check, 0, replied(reply.status, reply.codec, reply.body)},
                            .place = place_of(turn, std::move(key), nullptr)});
+      if (asks_for_retry(reply.status)) shorten(*prepared_.back().place, window_.window_ms());
     }
   }
 }
@@ -311,8 +318,10 @@ bool ShardRequests::prepare(const Turn& turn) {
           {name.key,
            {name.check, name.retention_ms, is_copied_later ? RequestOutcome{} : outcome_of(turn)},
            is_copied_later});
-      if (!name.entity.empty() && cluster::active_version() >= stored_keys_version)
+      if (!name.entity.empty() && cluster::active_version() >= stored_keys_version) {
         prepared_.back().place = place_of(turn, {name.entity, name.key}, reply);
+        if (asks_for_retry(turn)) shorten(*prepared_.back().place, window_.window_ms());
+      }
       if (name.may_run_again && asks_for_retry(turn)) continue;
       needs_record = needs_record || request->is_repeat() || has_unlogged_effects(turn);
     }

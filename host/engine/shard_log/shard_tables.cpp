@@ -60,7 +60,7 @@ bool ShardTables::has(std::string_view id) {
   for_each(*this, [&]<class Table>(Table& table) {
     if constexpr (KeyedByEntity<Table>) is_found = is_found || table.has(id);
   });
-  return is_found;
+  return is_found || keys.has_replies(id);
 }
 
 void ShardTables::erase(std::string_view id) {

@@ -145,6 +145,10 @@ std::vector<StoredKeys::Key> StoredKeys::deferred_to(std::string_view token) {
   return keys;
 }
 
+bool StoredKeys::has_replies(std::string_view entity) {
+  return size() > 0 && table_.has(owner_of(KeyRow::reply, entity));
+}
+
 void StoredKeys::erase_replies(std::string_view entity) {
   if (size() > 0) table_.erase(owner_of(KeyRow::reply, entity));
 }

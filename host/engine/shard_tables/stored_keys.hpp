@@ -57,6 +57,7 @@ class StoredKeys {
   // The keys of the requests that wait for a reply with this token.
   std::vector<Key> deferred_to(std::string_view token);
   bool has_failed() const { return store_.has_failed(); }
+  bool has_replies(std::string_view entity);
   // The entity's keys stay.
   void erase_replies(std::string_view entity);
   // Deletes some of the keys and replies that have expired. If it is called at each tick, it keeps up with

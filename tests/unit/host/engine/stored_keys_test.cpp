@@ -95,6 +95,7 @@ TEST_P(StoredKeysTest, AFailedReadIsNeitherAnUnknownKeyNorAMissingReply) {
 TEST_P(StoredKeysTest, AnErasureDeletesTheRepliesButNotTheKeys) {
   Host* host = &start_paid();
   EXPECT_EQ(ask(*host, "b", "+kept", "0"), "kept");
+  EXPECT_TRUE(keys_of(*host).has_replies("a"));
   erase(*host, "a");
   run_until([&] { return keys_of(*host).size() == key_count + 2; });
   for (int owner = 0; owner < 3; ++owner) {
@@ -112,6 +113,14 @@ TEST_P(StoredKeysTest, AnErasureDeletesTheRepliesButNotTheKeys) {
     stop(*host);
     host = &start_owner(one_);
   }
+}
+
+TEST_P(StoredKeysTest, AReplyThatAsksForARetryHoldsOnlyForTheWindow) {
+  Host& host = start_owner(one_);
+  ask(host, "a", "+busy", "key");
+  pass_minutes(2);
+  ask(host, "a", "+busy", "key");
+  EXPECT_EQ(ask(host, "a"), "busybusy");
 }
 
 TEST_P(StoredKeysTest, AQueuedRequestStaysInProgressBeyondTheWindow) {

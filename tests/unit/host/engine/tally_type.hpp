@@ -203,7 +203,8 @@ class Tally {
       self.is_in_turn = false;
     }
     const std::string text = options_.name + ":" + self.text;
-    const shoal_reply reply{sizeof reply, SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, to_bytes(text)};
+    const shoal_status outcome = command == "+busy" ? SHOAL_STATUS_UNAVAILABLE : SHOAL_STATUS_OK;
+    const shoal_reply reply{sizeof reply, outcome, SHOAL_CODEC_BYTES, 0, to_bytes(text)};
     if (turn->expects_reply != 0) effects.reply(turn, &reply);
     return status;
   }
