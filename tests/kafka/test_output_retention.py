@@ -54,7 +54,7 @@ class OutputRetention(HostCase):
     def held(self, application):
         self.send(self.topic, [self.old_ms] * COUNT)
         host, _ = self.start(application)
-        words = ("retention", "sink 'out'", 'timestamp = "now"', 'timestamp = "event"')
+        words = ("retention", 'timestamp = "now"', 'timestamp = "event"')
 
         def explains():
             text = " ".join(host.shoal("why")[1].split())
@@ -78,6 +78,7 @@ class OutputRetention(HostCase):
         application["sinks"][0]["timestamp"] = "now"
         host.apply(application)
         self.assertLessEqual(before_ms, min(self.output_times(host)))
+        self.assertEqual(COUNT, host.ask("echo", "key", "count")[1])  # the hold has kept its state
 
     def test_the_event_time_releases_the_emits_of_an_exactly_once_type(self):
         application = self.make("event")
@@ -112,7 +113,7 @@ class OutputRetention(HostCase):
             self.send(topic, times)
             host, _ = self.start(application)
             self.assertEqual(times, self.output_times(host, len(times)))
-            self.assertEqual(len(times), host.ask("echo", "key", "count")[1])  # a retry would reset it
+            self.assertNotIn("retention", host.log(5_000))
 
     def test_a_topic_that_replaces_timestamps_holds_nothing(self):
         application = self.make("replaced", **{"message.timestamp.type": "LogAppendTime"})

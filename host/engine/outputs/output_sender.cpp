@@ -10,6 +10,7 @@
 #include "host/engine/outputs/kept_tells.hpp"
 #include "host/engine/outputs/output_issues.hpp"
 #include "host/engine/outputs/record_holds.hpp"
+#include "host/engine/turns/topic_retention.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
@@ -40,6 +41,24 @@ kafka::DeliveryReport report_of(const OutboxRecord& record, const kafka::SendRes
           .record = std::make_shared<const kafka::RecordCopy>(
               kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)),
           .too_large = sent.too_large};
+}
+
+constexpr std::string_view why_held =
+    "its retention would delete the record at once, because the event time is older: give the sink either "
+    R"(timestamp = "now" for the present time, or timestamp = "event" to accept that; or raise the topic's )"
+    "retention.ms";
+
+// Returns the timestamp of a held emit if it may be sent now. One that nothing would retry is sent at once.
+std::optional<std::int64_t> release_held(const LaneContext& ctx, const OutboxRecord& record) {
+  const SinkTiming& timing = ctx.table.sinks.timing(record.output);
+  if (timing.uses_present) return -1;
+  const std::int64_t timestamp_ms = held_timestamp(record.timestamp_ms);
+  const bool is_retried = lower_bits(record.tag, origin_bits + ticket_bits) != 0;
+  const std::int64_t now_ms = ctx.options.clock.wall_ns() / ns_per_ms;
+  if (!is_retried || !timing.retention || timing.retention->admit({record.key, timestamp_ms}, now_ms))
+    return timestamp_ms;
+  timing.retention->note_hold();
+  return std::nullopt;
 }
 
 }  // namespace
@@ -78,9 +97,14 @@ bool OutputSender::send(const OutboxRecord& record) {
   const std::optional<std::uint32_t> slot = slot_for(record.output);
   if (!slot) return false;
   const std::uint64_t tag = with_output(record.tag, *slot);
+  std::optional<std::int64_t> timestamp_ms = record.timestamp_ms;
+  if (is_held_timestamp(record.timestamp_ms)) [[unlikely]]
+    timestamp_ms = release_held(ctx_, record);
   const kafka::SendResult sent =
-      ctx_.options.producer->send(ctx_.options.index, tag, ctx_.table.outputs[record.output].handle,
-                                  record.key, record.value, record.headers, record.timestamp_ms);
+      timestamp_ms
+          ? ctx_.options.producer->send(ctx_.options.index, tag, ctx_.table.outputs[record.output].handle,
+                                        record.key, record.value, record.headers, *timestamp_ms)
+          : kafka::SendResult{kafka::SendStatus::refused, why_held};
   if (sent.status == kafka::SendStatus::queue_full) return false;
   OutputCounters& output = ctx_.counters.outputs[record.output];
   count(output.emitted);

@@ -17,6 +17,11 @@
 
 namespace shoal::engine {
 
+// Converts between an emit's event time and the timestamp that makes OutputSender hold the emit. Only a shard
+// without a log uses it, so it is never stored.
+constexpr std::int64_t held_timestamp(std::int64_t timestamp_ms) { return -2 - timestamp_ms; }
+constexpr bool is_held_timestamp(std::int64_t timestamp_ms) { return timestamp_ms < -1; }
+
 class TopicRetention {
  public:
   // Kafka's default, which applies until `set` is called.

@@ -97,7 +97,7 @@ struct TurnEffects {
   static bool stamp(const Turn& turn, OutboxRecord& record) {
     const SinkTiming& timing = turn.options_.sinks->timing(record.output);
     const bool inherits = record.timestamp_ms < 0 && turn.abi_.event_time_ms >= 0 && !timing.uses_present;
-    if (inherits) record.timestamp_ms = turn.abi_.event_time_ms;
+    if (record.timestamp_ms < 0) record.timestamp_ms = inherits ? turn.abi_.event_time_ms : -1;
     if (!timing.retention) return true;
     const std::int64_t now_ms = turn.abi_.now_ns / ns_per_ms;
     const std::int64_t timestamp_ms = record.timestamp_ms < 0 ? now_ms : record.timestamp_ms;
@@ -129,8 +129,10 @@ struct TurnEffects {
       if (const shoal_status status = convert(turn, *emit, record); status != SHOAL_STATUS_OK) return status;
     }
     if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
-    if (!stamp(turn, record)) [[unlikely]]
-      return hold_for_retention(turn, record.output);
+    if (!stamp(turn, record)) [[unlikely]] {
+      if (turn.durable_ != nullptr) return hold_for_retention(turn, record.output);
+      record.timestamp_ms = held_timestamp(record.timestamp_ms);  // a retry would destroy the entity's state
+    }
     return turn.send(record) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
   }
 

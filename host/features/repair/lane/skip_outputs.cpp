@@ -6,6 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "host/engine/turns/topic_retention.hpp"
+
 namespace shoal::engine {
 
 namespace {
@@ -26,7 +28,8 @@ kafka::RecordCopy letter_of_emit(const SkipScope& scope, const RetainedEmit& emi
   DeadLetterRecord letter(emit.record, cause);
   letter.add_header(letter_header::sink, emit.sink);
   letter.add_number(letter_header::shard, scope.shard.id().value);
-  if (emit.record.timestamp_ms >= 0) letter.add_number(letter_header::event_time, emit.record.timestamp_ms);
+  const std::int64_t time_ms = emit.record.timestamp_ms;
+  if (time_ms != -1) letter.add_number(letter_header::event_time, std::max(time_ms, held_timestamp(time_ms)));
   if (scope.shard.is_durable()) letter.add_header(emit_id_header, *emit.record.headers.back().second);
   return letter.copy();
 }
