@@ -80,6 +80,7 @@ bool Receiver::serve(std::int64_t now_ms) {
   for (std::size_t i = 0; i < frames_at_once; ++i) {
     if (!listener_.receive(parts_, listener_parts)) {
       backlog_.drained();
+      disconnected_.clear();
       return false;
     }
     bound_backlog(now_ms);
@@ -97,8 +98,10 @@ void Receiver::bound_backlog(std::int64_t now_ms) {
 
 void Receiver::watch(std::int64_t now_ms) {
   if (authenticator_) answer_questions(now_ms);
-  while (monitor_.receive(parts_, listener_parts)) {
-    if (connection_event(parts_) == ConnectionEvent::handshake_failed) {
+  Parts event;
+  while (monitor_.receive(event, listener_parts)) {
+    if (const auto descriptor = disconnected_descriptor(event)) disconnected_.insert(*descriptor);
+    if (connection_event(event) == ConnectionEvent::handshake_failed) {
       tally_.event(Tally::Event::handshake_failed);
     }
   }
@@ -164,7 +167,7 @@ void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
   if (keyed != nullptr) hello = &keyed->hello;
   Result<void> admitted = success();
   if (hello != nullptr) {
-    admitted = check_shared_key(keyed);
+    admitted = check_shared_key(keyed, now_ms);
     if (admitted) admitted = admission_.hello(caller_, *hello);
   } else if (!greeting) {
     tally_.drop(Drop::malformed, 1);
@@ -180,10 +183,14 @@ void Receiver::take_greeting(std::string_view frame, std::int64_t now_ms) {
 }
 
 // `keyed` is null for a plain hello.
-Result<void> Receiver::check_shared_key(const KeyedHello* keyed) const {
+Result<void> Receiver::check_shared_key(const KeyedHello* keyed, std::int64_t now_ms) {
   if (!shared_key_) return success();
-  if (keyed == nullptr || !expects_proof()) return shared_key_->check_keyless(parts_.descriptor);
-  return shared_key_->check_proof(own_end(), keyed->proof);
+  if (keyed != nullptr && expects_proof()) return shared_key_->check_proof(own_end(), keyed->proof);
+  Result<void> checked = shared_key_->check_keyless(parts_.descriptor);
+  // If the hello's connection has ended, the check may have seen the user of a later one.
+  watch(now_ms);
+  if (!disconnected_.contains(parts_.descriptor)) return checked;
+  return error(ErrorCode::refused, "its connection may have ended before its user was checked: reconnect");
 }
 
 // Returns the node that the current frame's connection represents, or null.

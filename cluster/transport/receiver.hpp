@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -67,7 +68,7 @@ class Receiver {
   void bound_backlog(std::int64_t now_ms);
   void take_frame(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
-  Result<void> check_shared_key(const KeyedHello* keyed) const;
+  Result<void> check_shared_key(const KeyedHello* keyed, std::int64_t now_ms);
   void welcome(const Hello& hello);
   Speaker* valid_speaker();
   ConnectionEnd own_end() const { return {Side::listener, parts_.descriptor, caller_.connection}; }
@@ -92,6 +93,8 @@ class Receiver {
   Admission admission_;
   ReceivingSessions sessions_;
   Backlog backlog_;
+  // The descriptors of ended connections whose frames may still be queued. The numbers may be in use again.
+  std::set<int> disconnected_;
   std::vector<ReceivingSessions::Session> due_;  // a reused buffer
   std::int64_t next_acknowledgement_ms_ = 0;
   bool has_events_ = true;

@@ -220,6 +220,15 @@ ConnectionEvent connection_event(const Parts& message) {
   return failed ? ConnectionEvent::handshake_failed : ConnectionEvent::ended;
 }
 
+std::optional<int> disconnected_descriptor(const Parts& message) {
+  std::uint16_t event = 0;
+  std::int32_t descriptor = 0;
+  SHOAL_ASSERT(!message.parts.empty() && message.parts[0].size() >= sizeof event + sizeof descriptor);
+  std::memcpy(&event, message.parts[0].data(), sizeof event);
+  std::memcpy(&descriptor, message.parts[0].data() + sizeof event, sizeof descriptor);
+  return event == ZMQ_EVENT_DISCONNECTED ? std::optional(descriptor) : std::nullopt;
+}
+
 struct ZeroMq::Context {
   zmq::context_t context;
 };

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -83,6 +84,9 @@ class Socket {
 
 // Decodes a monitor's message.
 ConnectionEvent connection_event(const Parts& message);
+// Returns the descriptor if a monitor's message reports a disconnection. ZeroMQ sends that message before it
+// closes the descriptor.
+std::optional<int> disconnected_descriptor(const Parts& message);
 
 class ZeroMq {
  public:

@@ -104,9 +104,6 @@ void OutputWatch::poll() {
   };
   const auto outputs = ctx_.outputs->get();
   watches_.resize(outputs->topics.size(), ProgressWatch(timeout_));
-  std::erase_if(lazy_topics_, [&outputs](const auto& topic) { return !outputs->lazy.contains(topic.first); });
-  for (const engine::OutputIndex output : outputs->lazy)
-    lazy_topics_.try_emplace(output, outputs->topics[output]);
   std::string reason;
   for (engine::OutputIndex i = 0; i < watches_.size() && !alarm_.is_stopping(); ++i) {
     const OutputTotals totals = totals_of(i);
@@ -116,13 +113,17 @@ void OutputWatch::poll() {
     const bool may_be_missing = totals.emitted > 0 && totals.acknowledged == 0 && unreached.empty();
     if (may_be_missing && !outputs->names.is_dead_letters(i))
       static_cast<void>(require_sink(outputs->topics[i]));
-    const auto lazy = lazy_topics_.find(i);
-    const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
+    // A source's dead-letter topic has existed, but letters that fail or are stuck may mean that it is gone.
+    const bool is_letters = outputs->names.is_dead_letters(i);
+    std::string missing;
+    if (outputs->lazy.contains(i) || (is_letters && totals.failed > 0))
+      missing = lazy_topics_.try_emplace(i, outputs->topics[i]).first->second.poll(totals, create);
     if (!missing.empty()) {
       reason += (reason.empty() ? "" : "; ") + missing;
       continue;
     }
     if (watch.stuck() == 0) continue;
+    if (is_letters && unreached.empty()) static_cast<void>(create(outputs->topics[i]));
     reason += fmt::format(
         "{}{}: none of {} records in flight has been acknowledged for {} s; {}{}check that its partitions "
         "have "

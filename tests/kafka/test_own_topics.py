@@ -105,6 +105,31 @@ class Letters(TopicsCase):
         self.wait_no_issue("dead_letters_undeleted")
         self.assertEqual(([], 0), (self.numbers(created), self.pending()))
 
+    def test_a_letter_without_a_log_or_a_group_is_not_deleted(self):
+        letters = self.topic("book.dead-letters")
+        self.start("none")
+        self.send("book", b"ann", [1])
+        self.wait_pending(1)
+        (own,) = topics.read(self.bootstrap, letters)
+        strangers = {**own.headers, "shoal-letter-id": "00000000000000a0-0"}
+        del strangers["shoal-source-group"]
+        producer = topics.producer(self.bootstrap)
+        producer.produce(letters, b'{"number": 2}', own.key, own.partition, headers=strangers)
+        self.assertEqual(0, producer.flush(60))
+        self.assertEqual({"discarded": 2}, self.settle("discard"))
+        self.wait_issue("dead_letters_undeleted", "another application")
+        self.assertEqual([2], self.numbers(letters))
+
+    def test_a_deleted_topic_is_created_again(self):
+        letters = self.topic("book.dead-letters")
+        self.start()
+        topics.delete(self.bootstrap, letters)
+        self.send("book", b"ann", [1])
+        client = topics.admin(self.bootstrap)
+        self.host.wait(lambda: letters in topics.counts(client), "the topic exists", seconds=120, every=0.5)
+        self.host.wait(lambda: self.numbers(letters), "the letter is written", seconds=120, every=0.5)
+        self.assertEqual("-1", self.setting(letters, "retention.ms"))
+
     def test_missing_rights_and_a_foreign_topic(self):
         restricted, foreign = self.topic("book.dead-letters"), self.topic("desk.dead-letters")
         topics.create(self.bootstrap, {restricted: 1, foreign: 1})

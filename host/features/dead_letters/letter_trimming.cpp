@@ -20,8 +20,9 @@ bool is_own_letter(const config::Config& config, const engine::Letter& letter,
     return false;
   if (letter.id.is_logged() && !confirmed.is_durable) return false;
   const auto group = letter.header(engine::letter_header::source_group);
+  if (!group) return letter.id.is_logged() || letter.id.issuer().has_value();
   const config::Source* source = source_of_letter(config, letter);
-  return !group || (source != nullptr && source->group == *group);
+  return source != nullptr && source->group == *group;
 }
 
 struct TrimmingPage {

@@ -5,12 +5,21 @@
 #include <atomic>
 #include <string>
 
+#include "cluster/transport/socket_peer.hpp"
 #include "tests/unit/cluster/transport/raw_peer.hpp"
 #include "tests/unit/cluster/transport/relay.hpp"
 #include "tests/unit/cluster/transport/test_node.hpp"
 
 namespace shoal::transport::test {
 namespace {
+
+bool has_accepted_connection(const std::string& address) {
+  for (int descriptor = 0; descriptor < 1024; ++descriptor) {
+    const auto local = local_end(descriptor);
+    if (local && local->text() == address && remote_end(descriptor)) return true;
+  }
+  return false;
+}
 
 class SharedKeyTest : public testing::Test {
  protected:
@@ -58,6 +67,31 @@ TEST_F(SharedKeyTest, AKeylessNodeIsHeardOnlyUntilTheKeyIsRequired) {
   TestNode listener(node_options("listener", 3));
   EXPECT_TRUE(a_.send_until_warned(listener, "secret", listener.address() + " is refused: it has no key"));
   EXPECT_EQ(listener.transport().counters().messages_in[index_of(Channel::user)], 0U);
+}
+
+TEST_F(SharedKeyTest, AKeylessHelloIsRefusedIfItsConnectionEndsBeforeTheCheck) {
+  std::atomic<bool> is_checking{false};
+  std::atomic<bool> is_held{true};
+  Options options = keyed("b", 2, secret_);
+  options.shared_key->is_required = [&] {
+    is_checking = true;
+    is_held.wait(true);
+    return false;
+  };
+  TestNode b(options);
+  {
+    RawPeer gone(b.address());
+    gone.send(encode(Hello{"test", {"gone", "127.0.0.1:1", cluster::Uid{9}}}));
+    EXPECT_TRUE(a_.wait([&] { return is_checking.load(); }));
+  }
+  EXPECT_TRUE(a_.wait([&] { return !has_accepted_connection(b.address()); }));
+  TestNode old(node_options("old", 3));
+  EXPECT_TRUE(old.send(b, "in"));
+  EXPECT_TRUE(a_.wait([&] { return has_accepted_connection(b.address()); }));
+  is_held = false;
+  is_held.notify_all();
+  EXPECT_TRUE(b.wait_for_warning("'gone' at 127.0.0.1:1 is refused: its connection may have ended"));
+  EXPECT_TRUE(b.wait_for_text("in"));
 }
 
 TEST_F(SharedKeyTest, AProofHoldsOnlyOnItsOwnConnection) {
