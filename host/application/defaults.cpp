@@ -53,13 +53,15 @@ const Element* find_source_ahead(const Document& newest, const Document& next, c
 }
 
 // Returns the durability of a type for which `next` sets none, as TOML, or an empty string. A durable type
-// stays durable, whatever its code becomes. `needed` is `next` with the logs that its keys need.
+// stays durable, whatever its code becomes, and only a file changes "state" to "events". `needed` is `next`
+// with the logs that its keys need.
 Result<std::string> durability_for(const Basis& basis, const Document& needed, const Discovery& discovery,
                                    const std::string& type) {
   const Document& newest = basis.newest().document;
   const DefaultDurability* const implied = find_default(discovery, type);
   if (const Element* before = durable_table(newest, type);
-      before != nullptr && (implied == nullptr || implied->durability.empty())) {
+      before != nullptr &&
+      (implied == nullptr || implied->durability.empty() || text_of(*before, "durability") == "state")) {
     const bool stays = implied != nullptr || types_in(needed).contains(type) ||
                        may_be_provided(basis, needed, discovery, type);
     return stays ? value_of(*before, "durability") : "";
@@ -106,6 +108,13 @@ Result<void> check_no_log_is_implied(const Document& next, cluster::Version vers
                implied.front().name(), version);
 }
 
+// A raise names every type that runs, so a type that it lacks has come with a later build.
+bool is_added_after_raise(const History& history, const Revision& revision, const std::string& type) {
+  const auto raised = std::ranges::find_if(
+      history, [&](const Revision& later) { return later.cluster_version > revision.cluster_version; });
+  return raised != history.end() && raised->document.find(Kind::type, type) == nullptr;
+}
+
 }  // namespace
 
 bool takes_defaults(const Change& change, cluster::Version version) {
@@ -143,7 +152,7 @@ Result<Draft> draft_with_defaults(const Basis& basis, Change change, const Docum
 
 Document with_former_defaults(const Basis& basis, const Revision& revision, cluster::Version version) {
   Document document = revision.document;
-  std::set<std::string> types = types_in(document);
+  std::set<std::string> types;
   for (const auto& [name, type] : basis.types) {
     if (target_of(revision, type.module) != nullptr) types.insert(name);
   }
@@ -151,8 +160,44 @@ Document with_former_defaults(const Basis& basis, const Revision& revision, clus
     const std::vector<std::string> deployed = basis.deployment(target.module).types;
     types.insert(deployed.begin(), deployed.end());
   }
+  std::erase_if(types, [&](const std::string& type) {
+    return durable_table(basis.newest().document, type) != nullptr &&
+           is_added_after_raise(basis.history, revision, type);
+  });
+  types.merge(types_in(document));
   for (const std::string& type : types) config::add_table(document, type);
   return config::with_former_defaults(std::move(document), revision.cluster_version, version);
+}
+
+Document with_accepted_defaults(Document file, const Revision& newest) {
+  if (!newest.file) return file;
+  const Document spelled = config::with_defaults_of(file, newest.file->document);
+  for (Element& element : file.elements) {
+    if (element.kind != Kind::source && element.kind != Kind::sink) continue;
+    const auto& keys = spelled.find(element.kind, element.name)->keys;
+    element.keys.insert(keys.begin(), keys.end());
+  }
+  return file;
+}
+
+bool decides_durability(const Document& file, const Basis& basis) {
+  const Revision& newest = basis.newest();
+  if (!newest.file || newest.cluster_version < config::default_durability_version) return false;
+  const auto is_unloaded = [&](const Element& one) {
+    return one.kind == Kind::module && target_of(newest, one.name) == nullptr;
+  };
+  // The type may have left with that module.
+  if (std::ranges::any_of(newest.file->document.elements, is_unloaded)) return false;
+  return std::ranges::any_of(file.elements, [&](const Element& type) {
+    const auto is_decided_in = [&](const Document& document) {
+      const Element* table = document.find(Kind::type, type.name);
+      return table != nullptr && has_durability(*table);
+    };
+    return type.kind == Kind::type && has_durability(type) && !is_decided_in(newest.file->document) &&
+           std::ranges::none_of(basis.history, [&](const Revision& revision) {
+             return revision.file == newest.file && is_decided_in(revision.document);
+           });
+  });
 }
 
 std::vector<std::string> newly_durable_types(const History& history, const Wanted& wanted) {

@@ -27,6 +27,14 @@ Result<Draft> draft_with_defaults(const Basis& basis, Change change, const confi
 // the running types that it does not name.
 config::Document with_former_defaults(const Basis& basis, const Revision& revision, cluster::Version version);
 
+// Writes into a host's file the defaults that its sources and sinks got when it was accepted, so that they do
+// not count as edits.
+config::Document with_accepted_defaults(config::Document file, const Revision& newest);
+
+// Whether a host's file decides a durability that has been open ever since that file was accepted. The texts
+// alone cannot tell, because a file accepted at an earlier cluster version has lost its "none".
+bool decides_durability(const config::Document& file, const Basis& basis);
+
 // The types whose definition is that of the revision that has made them durable.
 std::vector<std::string> newly_durable_types(const History& history, const Wanted& wanted);
 

@@ -9,6 +9,7 @@
 #include "host/application/defaults.hpp"
 #include "host/application/elements.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/former_defaults.hpp"
 #include "host/config/strategy_edit.hpp"
 #include "host/config/toml_text.hpp"
 
@@ -62,6 +63,15 @@ Document with_topic_consents(Document document, const Document& newest) {
     if (table != nullptr && table->keys.contains("renamed_topics") &&
         std::ranges::any_of(document.elements, has_other_topics))
       element.keys["renamed_topics"] = table->keys.at("renamed_topics");
+  }
+  return document;
+}
+
+// The types stay as they are, because a table that only one revision has would differ in its durability.
+Document with_former_stream_defaults(const Revision& revision, cluster::Version version) {
+  Document document = config::with_former_defaults(revision.document, revision.cluster_version, version);
+  for (Document::Element& element : document.elements) {
+    if (element.kind == Kind::type) element = *revision.document.find(Kind::type, element.name);
   }
   return document;
 }
@@ -203,7 +213,9 @@ Change automatic_rollback(const Deployment& deployment, std::uint64_t revision) 
         continue;
       }
       if (target == nullptr || target->file != deployment.destination()) break;
-      Document undone = merged(newest, introduced->document, earlier.document);
+      const cluster::Version version = basis.newest().cluster_version;
+      Document undone = merged(newest, with_former_stream_defaults(*introduced, version),
+                               with_former_stream_defaults(earlier, version));
       if (plan_of(newest, undone, basis.types)) return undone;
       break;
     }

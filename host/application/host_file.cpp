@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "host/application/defaults.hpp"
 #include "host/application/elements.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/former_defaults.hpp"
@@ -116,7 +117,11 @@ void HostFile::take(OwnFile file) {
 }
 
 void HostFile::decide() {
-  const Precedence precedence = precedence_of(*file_, options_.keeper->newest().file);
+  const std::optional<AcceptedFile>& accepted = options_.keeper->newest().file;
+  Precedence precedence = precedence_of(*file_, accepted);
+  if (precedence == Precedence::follow && accepted && file_->version == accepted->version &&
+      decides_durability(file_->document, {options_.keeper->history()}))
+    precedence = Precedence::changed;
   if (precedence == Precedence::follow || precedence == Precedence::stale) return end(success());
   if (options_.keeper->history().empty() && !is_settled_) return apply(Change::Care::cold);
   is_calling_ = true;
@@ -152,7 +157,8 @@ void HostFile::decide_with(Precedence precedence, const Statuses& statuses) {
 // Only the keys in which the two files differ are applied.
 Change HostFile::change_of(Change::Care care) const {
   Change change;
-  change.given = readable_part(*file_, options_.keeper->newest().file);
+  const Revision& current = options_.keeper->newest();
+  change.given = with_accepted_defaults(readable_part(*file_, current.file), current);
   change.edit = [](const Basis& basis, const Document& given) -> Result<Document> {
     const Revision& newest = basis.newest();
     return merged(newest.document, newest.file ? newest.file->document : Document(), given);

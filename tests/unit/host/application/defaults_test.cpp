@@ -50,7 +50,8 @@ class DefaultsTest : public testing::Test {
     const auto edit = [](const Basis& on, const config::Document& given) -> Result<config::Document> {
       return merged(on.newest().document, on.newest().file.value_or(AcceptedFile{}).document, given);
     };
-    return commit({.given = file_of(rest), .edit = edit, .file_version = 0});
+    return commit(
+        {.given = with_accepted_defaults(file_of(rest), basis().newest()), .edit = edit, .file_version = 0});
   }
 
   Precedence precedence(const std::string& rest) const {
@@ -175,6 +176,74 @@ TEST_F(DefaultsTest, AHostsFileDiffersOnlyWhereItWasEdited) {
   EXPECT_EQ(precedence(timed_ + sink_), Precedence::changed);
   EXPECT_EQ(precedence(timed_ + "idle_partitions = 'clock'\n" + sink_ + "timestamp = 'now'\n"),
             Precedence::changed);
+}
+
+TEST_F(DefaultsTest, AHostsFileDecidesADurabilityThatWasOpen) {
+  const std::string none = "[types.car]\ndurability = 'none'\n";
+  discovery_["cars"]["car"] = {};
+  ASSERT_EQ(start_with(""), "");
+  EXPECT_FALSE(decides_durability(file_of(""), basis()));
+  EXPECT_TRUE(decides_durability(file_of(none), basis()));
+  ASSERT_EQ(start_with(none), "");
+  EXPECT_EQ(durability(), "none");
+  EXPECT_FALSE(decides_durability(file_of(none), basis()));
+}
+
+TEST_F(DefaultsTest, ANoneFromBeforeTheRaiseDecidesNothing) {
+  const std::string none = "[types.car]\ndurability = 'none'\n";
+  version_ = 3;
+  ASSERT_EQ(start_with(none), "");
+  EXPECT_FALSE(decides_durability(file_of(none), basis()));
+  raise();
+  discovery_["cars"]["car"] = {};
+  ASSERT_EQ(apply(""), "");
+  EXPECT_FALSE(decides_durability(file_of(none), basis()));
+}
+
+TEST_F(DefaultsTest, AnEditOfAHostsFileUndoesNoApply) {
+  const std::string file = sink_ + tests::sink_table("gone", "gone");
+  ASSERT_EQ(start_with(file), "");
+  ASSERT_EQ(apply(sink_ + "timestamp = 'now'\n"), "");
+  for (const char* topic : {"first", "second"}) {
+    ASSERT_EQ(start_with(file + tests::sink_table("new", topic) + "timestamp = 'event'\n"), "");
+    EXPECT_EQ(written(Part::sink, "out", "timestamp"), "now");
+    EXPECT_EQ(written(Part::sink, "new", "timestamp"), "event");
+    EXPECT_EQ(history_.back().document.find(Part::sink, "gone"), nullptr);
+    EXPECT_EQ(history_.back().file->document.find(Part::sink, "out")->keys.count("timestamp"), 1U);
+  }
+}
+
+TEST_F(DefaultsTest, ACanaryThatFailsAfterTheRaiseRestoresTheFormerDefaults) {
+  version_ = 3;
+  ASSERT_EQ(apply(sink_), "");
+  const deployment::Deployment restored = basis().deployment("cars");
+  ASSERT_EQ(apply(""), "");
+  history_.back().targets[0].file.sha256 = "canary";
+  raise();
+  const Result<config::Document> undone = automatic_rollback(restored, 0).edit(basis(), {});
+  ASSERT_TRUE(undone);
+  const config::Document::Element* sink = undone.value().find(Part::sink, "out");
+  ASSERT_NE(sink, nullptr);
+  EXPECT_EQ(sink->keys.at("timestamp"), R"("event")");
+}
+
+TEST_F(DefaultsTest, ARollbackAcrossTheRaiseNamesNoLaterDurableType) {
+  version_ = 3;
+  ASSERT_EQ(apply(""), "");
+  raise();
+  discovery_["cars"]["truck"] = {"state", true};
+  ASSERT_EQ(apply(""), "");
+  Basis running = basis();
+  running.types["truck"] = running.types.at("car");
+  const config::Document former = with_former_defaults(running, history_.front(), version_);
+  EXPECT_EQ(former, file_of("[types.car]\ndurability = 'none'\n"));
+}
+
+TEST_F(DefaultsTest, OnlyAFileChangesStateToEvents) {
+  discovery_["cars"]["car"] = {"events", true};
+  ASSERT_EQ(apply("[types.car]\ndurability = 'state'\n"), "");
+  ASSERT_EQ(apply(""), "");
+  EXPECT_EQ(durability(), "state");
 }
 
 TEST_F(DefaultsTest, AStateThatWouldLackRecordsNeedsAChoice) {
