@@ -124,7 +124,8 @@ class LifeCycle(ScriptedCase):
         self.assertIn("by a rolling restart", self.shoal("module", "load", second, code=1))
         self.assertEqual(1, self.value("NUMBER"))
         # The page's first way: a module that is named by its path.
-        tables = {"modules": [{"path": first}], "types.script": DURABLE, "types.waiter": {"durability": "none"}}
+        tables = {"modules": [{"path": first}], "types.script": DURABLE}
+        tables["types.waiter"] = {"durability": "none"}
         self.host = self.enterContext(Host(tables, 1)).start_ready()
         self.value("self.count = 7\n")
         self.assertEqual(0, self.host.stop())
