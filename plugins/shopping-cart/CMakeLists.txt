@@ -7,5 +7,8 @@ if(NOT TARGET shoal::sdk)
   find_package(shoal CONFIG REQUIRED COMPONENTS sdk json)
 endif()
 find_package(SQLite3 REQUIRED)
+if(NOT TARGET SQLite3::SQLite3)  # CMake 3 has only the deprecated name
+  add_library(SQLite3::SQLite3 ALIAS SQLite::SQLite3)
+endif()
 
-shoal_add_module(shopping-cart SOURCES shopping_cart.cpp LINKS shoal::json SQLite::SQLite3)
+shoal_add_module(shopping-cart SOURCES shopping_cart.cpp LINKS shoal::json SQLite3::SQLite3)
