@@ -29,7 +29,9 @@ def conda_variables(program: str) -> dict[str, str]:
     A process has only one copy of each, and conda's extension modules need newer ones than most systems have.
     """
     found: dict[str, str] = {}
-    if os.path.isdir(f"{sys.base_prefix}/conda-meta"):
+    # A copy of an environment may lack conda-meta.
+    is_conda_build = "-conda" in (sysconfig.get_config_var("HOST_GNU_TYPE") or "")
+    if is_conda_build or os.path.isdir(f"{sys.base_prefix}/conda-meta"):
         import subprocess
 
         for names in (["libcrypto.so.3", "libssl.so.3"], ["libgcc_s.so.1", "libstdc++.so.6"]):

@@ -1,5 +1,6 @@
 """Conversions between Python's values and the ABI's bodies, ids and times."""
 
+import builtins
 import math
 import operator
 from collections import deque
@@ -14,6 +15,8 @@ EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 MS = timedelta(milliseconds=1)
 # All that msgspec raises for bad input.
 DECODE_ERRORS = (msgspec.DecodeError, UnicodeDecodeError, RecursionError)
+# Python has frozendict since 3.15. It is not a subclass of dict.
+DICTS: tuple[type[dict[Any, Any]], ...] = (dict, getattr(builtins, "frozendict", dict))
 
 Id = str | int | bytes
 
@@ -92,7 +95,7 @@ def encode_exactly(value: object, *, quote: bytes = b'"') -> bytes:
         if type(data) is float and not math.isfinite(data):
             word = b"NaN" if math.isnan(data) else b"Infinity" if data > 0 else b"-Infinity"
             return msgspec.Raw(quote + word + quote)
-        if isinstance(data, dict):
+        if isinstance(data, DICTS):
             return {key: spell(one) for key, one in data.items()}
         return list(map(spell, data)) if isinstance(data, list | tuple) else data
 

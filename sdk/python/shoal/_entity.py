@@ -3,8 +3,10 @@
 import functools
 import inspect
 import re
+import sys
 import typing
 from collections.abc import Callable, Sequence
+from types import CellType, FrameType
 from typing import Any, ClassVar, TypeVar, overload
 
 import msgspec
@@ -144,13 +146,30 @@ def _alias(method: Any) -> Any:
     return functools.wraps(method)(lambda *arguments, **keywords: method(*arguments, **keywords))
 
 
+def _annotation_scope(body: dict[str, Any], outside: FrameType) -> dict[str, Any]:
+    """Return a class's namespace without the methods and fields that would hide a type from its annotations.
+
+    Since Python 3.14, annotations are evaluated after the class's body, where `tags: list[str]` would find
+    the handler `list` that is defined below it.
+    """
+    outer = outside.f_locals, outside.f_globals, outside.f_builtins
+    return {
+        name: value
+        for name, value in body.items()
+        if isinstance(value, type) or not name.islower() or not any(name in names for names in outer)
+    }
+
+
 class EntityMeta(msgspec.StructMeta):
     def __new__(cls, title: str, bases: tuple[type, ...], body: dict[str, Any], /, **options: Any) -> Any:
         words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", "-", title)
         body["__type_name__"] = options.pop("name", words.lower())
         for option in options.keys() & {"blocking", "emits", "settings", "removed", "older"}:
             body[f"__{option}__"] = options.pop(option)
+        cell = body.get("__classdictcell__", CellType())
+        cell.cell_contents = scope = _annotation_scope(body, sys._getframe(1))
         made = super().__new__(cls, title, bases, body, **options)
+        cell.cell_contents = scope  # `type` has replaced it with the class's attributes
         for name in made.__struct_fields__:
             if inspect.isfunction(body.get(name)):
                 raise TypeError(f"{title}.{name} is both a field and a method: rename one of them")

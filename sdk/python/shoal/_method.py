@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 
+from ._aliases import without_aliases
 from ._assignable import is_assignable
 from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
 from ._errors import AskError, Unfaithful
@@ -212,6 +213,7 @@ class Method:
         if not (is_positional and required <= len(given) - 2 <= len(allowed)):
             raise TypeError(f"{self.place} must have the parameters (self, ctx, {', '.join(allowed)})")
         hints = typing.get_type_hints(function, include_extras=True)
+        hints = {name: without_aliases(hint) for name, hint in hints.items()}
         self.parameters = []
         # An operator passes objects to its methods.
         for one, use in zip(given[2:], allowed if role.startswith(("handler", "on_")) else (), strict=False):

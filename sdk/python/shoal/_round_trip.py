@@ -12,12 +12,13 @@ from datetime import datetime, time
 from decimal import Decimal
 from typing import Any
 
-from ._codec import is_model, to_plain
+from ._codec import DICTS, is_model, to_plain
 from ._errors import Unfaithful
 from ._types import field_names
 
 # marshal writes these exactly, with the classes of their elements, and much faster than Python compares them.
 CONTAINERS = frozenset({list, dict, tuple, set, frozenset})
+WITH_ELEMENTS: tuple[type[Any], ...] = (*DICTS, list, tuple, deque, set, frozenset)
 SCALARS = frozenset({int, float, str, bool, bytes, type(None)})
 TEMPLATE_ADVICE = "make it a field of an entity or a dataclass, whose default has the same one"
 ADVICE = {
@@ -41,7 +42,7 @@ def check_round_trip(before: Any, after: Any) -> None:
             raise _changed(before, after)
     elif cls in CONTAINERS and _are_identical(before, after):
         pass
-    elif isinstance(before, dict | list | tuple | deque | set | frozenset):
+    elif isinstance(before, WITH_ELEMENTS):
         _compare_elements(before, after)
     elif (names := _fields_of(before.__class__)) is not None:
         _compare_fields(before, after, names)
@@ -102,7 +103,7 @@ def _compare_elements(before: Any, after: Any) -> None:
     place = ""
     try:
         for index, (one, other) in enumerate(zip(before, after, strict=True)):
-            if isinstance(before, dict):
+            if isinstance(before, DICTS):
                 place = ".keys()"
                 check_round_trip(one, other)
                 place, one, other = "[...]", before[one], after[other]

@@ -5,6 +5,7 @@ import typing
 from datetime import datetime
 from typing import Any
 
+from ._aliases import without_aliases
 from ._codec import decode_text, encode_id, from_ms, to_ms
 
 TEXT_TAG, ZERO_TAG = 0x02, 0x20
@@ -50,6 +51,7 @@ def decode_parts(data: bytes) -> list[Any]:
 
 class KeyCodec:
     def __init__(self, annotation: Any) -> None:
+        annotation = without_aliases(annotation)
         self.is_tuple = typing.get_origin(annotation) is tuple
         self.kinds = typing.get_args(annotation) if self.is_tuple else (annotation,)
         if not self.kinds or not set(self.kinds) <= {int, str, datetime}:

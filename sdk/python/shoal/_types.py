@@ -16,11 +16,14 @@ from typing import Annotated, Any
 import msgspec
 from msgspec import inspect
 
-from ._codec import DECODE_ERRORS, is_model
+from ._aliases import rebuilt, without_aliases
+from ._codec import DECODE_ERRORS, DICTS, is_model
 from ._errors import Unfaithful
 from ._redaction import describe_pydantic_error, redacted
 
-NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str, M=datetime, m=timedelta)
+NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str)
+# These are known by name, because NumPy deprecates making one without a unit.
+NUMPY_TIMES = {"datetime64": datetime, "timedelta64": timedelta}
 MAPPINGS = (collections.Counter, collections.defaultdict, collections.OrderedDict)
 
 
@@ -34,7 +37,7 @@ def stand_in(hint: Any) -> Any:
         return types.GenericAlias(list, arguments or Any)
     library = getattr(cls, "__module__", "").partition(".")[0]
     if library == "numpy" and hasattr(cls, "dtype") and cls.__name__ != "ndarray":
-        return NUMPY_KINDS.get(cls().dtype.kind)
+        return NUMPY_TIMES.get(cls.__name__) or NUMPY_KINDS.get(cls().dtype.kind)
     if library == "pandas":
         return {"Timestamp": datetime, "Timedelta": timedelta}.get(cls.__name__)
     return None
@@ -47,7 +50,7 @@ def with_stand_ins(hint: Any) -> Any:
         return Annotated[with_stand_ins(arguments[0]), *arguments[1:]]
     if origin is None or origin is typing.Literal or not arguments:
         return hint
-    return (typing.Union if origin is types.UnionType else origin)[tuple(map(with_stand_ins, arguments))]
+    return rebuilt(origin, tuple(map(with_stand_ins, arguments)))
 
 
 def has_model(hint: Any) -> bool:
@@ -130,6 +133,10 @@ def is_optional(info: inspect.Type) -> bool:
     return isinstance(info, inspect.UnionType) and info.includes_none
 
 
+def _field_hint(cls: Any, name: str) -> Any:
+    return without_aliases(typing.get_type_hints(cls, include_extras=True).get(name))
+
+
 class _Inspector:
     """Like `msgspec.inspect.type_info`, with stand-ins, and with the fields of pydantic's classes."""
 
@@ -146,7 +153,7 @@ class _Inspector:
 
     def _validated_info(self, hint: Any) -> inspect.Type:
         try:
-            info = self.info(hint)
+            info = self.info(without_aliases(hint))
         except TypeError:
             return inspect.AnyType()
         return (
@@ -174,13 +181,15 @@ class _Inspector:
             return self._model(cls)
         if isinstance(info, inspect.CustomType) and stand_in(cls):
             return self.info(cls)
+        if type(info).__name__ == "FrozenDictType":  # it is stored like a dict
+            info = inspect.DictType(*msgspec.structs.astuple(info))
         if hasattr(info, "fields"):
             self._structs[cls] = info
             for field in info.fields:
                 # msgspec reports a `Counter[str]` without its arguments.
                 is_custom = any(type(one) is inspect.CustomType for one in nested_types(field.type))
                 if is_custom and not typing.get_args(cls):
-                    field.type = self.info(typing.get_type_hints(cls, include_extras=True)[field.name])
+                    field.type = self.info(_field_hint(cls, field.name))
                 else:
                     field.type = self._expand(field.type)
         for name in ("type", "key_type", "value_type", "item_type", "types", "item_types"):
@@ -228,7 +237,7 @@ def _check_constraints(cls: type, name: str) -> None:
         parts = typing.get_args(hint)
         return any(map(has_constraint, parts)) if parts else has_model(hint) and not is_model(hint)
 
-    if has_constraint(typing.get_type_hints(cls, include_extras=True).get(name)):
+    if has_constraint(_field_hint(cls, name)):
         problem = Unfaithful(
             f"has a constraint of pydantic that {cls.__name__} cannot apply: "
             "put the field into a pydantic model, or use msgspec.Meta"
@@ -244,7 +253,7 @@ class Converter:
     """
 
     def __init__(self, annotation: Any, user: str) -> None:
-        self.annotation = annotation
+        self.annotation = annotation = without_aliases(annotation)
         try:
             self.info = _Inspector().info(annotation)
         except TypeError as error:
@@ -328,7 +337,7 @@ class Converter:
                 _set_field(value, name, collections.deque(content, template.maxlen))
             elif type(content) is type(template):
                 content.default_factory = template.default_factory
-        parts = value.values() if isinstance(value, dict) else [getattr(value, name) for name in names]
+        parts = value.values() if isinstance(value, DICTS) else [getattr(value, name) for name in names]
         for part in value if isinstance(value, list | tuple | set | frozenset | collections.deque) else parts:
             self._finish(part)
         return value
