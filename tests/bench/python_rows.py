@@ -43,6 +43,8 @@ class PythonRuns(JobRuns):
     def __init__(self, build, bootstrap, years, folder):
         super().__init__(build, bootstrap, years)
         os.environ["SHOAL_PYTHON_BRIDGE"] = str(build / "python/shoal/_bridge.abi3.so")
+        # The figures are those of Debian's Python, and CLIENT has no build for 3.15.
+        os.environ.setdefault("SHOAL_TEST_PYTHON", sys.executable)
         self.python = environment.activate(CLIENT)
         self.module = str(environment.pack(MODULE, folder / "stats.shoal"))
 
