@@ -14,7 +14,7 @@ sys.path.insert(0, str(HERE.parents[1] / "tests" / "kafka"))
 import search_terms  # noqa: E402
 from requirements import Missing, fetched  # noqa: E402
 
-MERMAID = "mermaid@11.17.2"
+MERMAID = "mermaid@13.0.0"
 
 
 def python():

@@ -17,7 +17,7 @@ from test_release import ROOT, bare_debian, installed, requirements, run, wait_u
 from broker import free_ports
 
 WORKFLOW = (ROOT / ".github/workflows/release.yaml").read_text()
-PYPISERVER = "2.4.0"
+PYPISERVER = "2.4.3"
 # The package is only unpacked, because an installation would start the registry as a service.
 REGISTRY = """
 mkdir "$0" && cd "$0" && apt-get download docker-registry && dpkg-deb --extract ./*.deb . && ln -s usr/bin bin

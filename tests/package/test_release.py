@@ -23,7 +23,7 @@ from containers import Compose, Image  # noqa: E402
 from network import Place, open_services  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
-CYCLONEDX = "11.12.0"
+CYCLONEDX = "11.14.0"
 VALIDATE_SBOM = """
 import json, sys
 from cyclonedx.model.bom import Bom

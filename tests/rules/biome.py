@@ -8,11 +8,11 @@ import sys
 import tarfile
 import tempfile
 
-VERSION = "2.6.8"
+VERSION = "2.6.13"
 # The package and its SHA-256, by the machine's architecture.
 PACKAGES = {
-    "x86_64": ("cli-linux-x64", "e9fc491ffec6ba4024549b7c797937cd4f01855b4fe66a78220efe83b95be7f1"),
-    "aarch64": ("cli-linux-arm64", "2db75b982f62fda24a864b3a4831ff9cc0899cc9673b3bd88de16dcf14b47290"),
+    "x86_64": ("cli-linux-x64", "3fdf811de0b2d3811bb981e15470654693216ecc1aa6559b9a453fcae7a711b0"),
+    "aarch64": ("cli-linux-arm64", "d11b57fb4172586e58a1d7b5b00b36783aa158f7830f0724e70a3c0b7dc94e34"),
 }
 
 

@@ -11,7 +11,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 from requirements import Missing, fetched  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
-AXE = "axe-core@4.14.1"
+AXE = "axe-core@4.14.2"
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync"]
 FLAGS += ["--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage"]
 FLAGS += ["--hide-scrollbars", "--no-proxy-server", "--ignore-certificate-errors", "--disable-lcd-text"]
