@@ -44,9 +44,13 @@ def include_flags(build):
 
 
 def languages(path):
-    """A header of the SDK is C++20, and also C11 if it is of the ABI. Every other one is C++23."""
-    cpp = ("cpp", "clang++", "-std=c++20" if path.startswith("sdk/") else "-std=c++2b")
-    return (("c", "clang", "-std=c11"), cpp) if path.startswith("sdk/include/shoal/abi/") else (cpp,)
+    """A header of the ABI is C11 and C++20; every other one is C++20."""
+    is_abi = path.startswith("sdk/include/shoal/abi/")
+    return (
+        (("c", "clang", "-std=c11"), ("cpp", "clang++", "-std=c++20"))
+        if is_abi
+        else (("cpp", "clang++", "-std=c++20"),)
+    )
 
 
 def first_included(tree):
