@@ -265,7 +265,8 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     if (const auto status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK) return status;
   }
   if (publisher_) [[unlikely]] {
-    if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK) return status;
+    if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK)
+      return turn.is_delayed() ? shoal_status{SHOAL_STATUS_RETRY} : status;
   }
   const bool settles_letter = tables_.requests.letters().is_settled_by(turn);
   if (settles_letter) options_.turn->require_record(letter_mark_bytes);
