@@ -69,6 +69,11 @@ function(shoal_add_module name)
   _shoal_hardening_options(compile_options link_options)
   target_link_options(${name} PRIVATE -Wl,--version-script=${exports_map} ${link_options})
 
+  # GNU ld does not escape a space in its dependency file, so every build would relink.
+  if("${CMAKE_SOURCE_DIR}${CMAKE_BINARY_DIR}" MATCHES " ")
+    set(CMAKE_LINK_DEPENDS_USE_LINKER OFF PARENT_SCOPE)
+  endif()
+
   set(file $<TARGET_FILE:${name}>)
   if(ARG_BUNDLE)
     set(file $<TARGET_FILE_DIR:${name}>/$<TARGET_FILE_BASE_NAME:${name}>.shoal)
