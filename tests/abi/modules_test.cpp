@@ -264,7 +264,8 @@ TEST_P(AbiNumber, OfAnotherKindIsRefusedByName) {
   const std::string& message = generation.error().message;
   EXPECT_NE(message.find(module_path(name).string()), std::string::npos) << message;
   EXPECT_NE(message.find(said), std::string::npos) << message;
-  EXPECT_NE(message.find("revision 4"), std::string::npos) << "the host's own number is missing: " << message;
+  const char* own = std::string_view(name).ends_with("newer") ? "has revision 4" : "needs revision 3";
+  EXPECT_NE(message.find(own), std::string::npos) << "the host's own number is missing: " << message;
   EXPECT_EQ(registry_->find_type("plain"), nullptr);
   EXPECT_TRUE(registry_->list().empty());
 

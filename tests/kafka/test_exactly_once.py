@@ -335,7 +335,8 @@ class ExactlyOnce(ExactlyOnceCase):
         self.send()
         for name, advice in steps:
             self.wait_unhealthy(host, "wait in its log", advice)
-            self.allow(*acls[name]["operations"], *resources[name])
+            for operation in acls[name]["operations"]:
+                self.allow(operation, *resources[name])
         self.allow("Read", *resources["rights.out"])  # for the test's consumer
         self.finish(host)
 

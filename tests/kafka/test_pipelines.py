@@ -54,19 +54,19 @@ class Pipelines(HostCase):
         return tables
 
     def host(self, tables):
-        return self.enterContext(shoal_host.Host(tables, lanes=2))
+        return self.enterContext(shoal_host.Host(tables, lanes=2, takes_defaults=True))
 
     def members(self, tables, roles, **node):
         """A cluster with one member for each role, and all of them ready. Each type has its name as role."""
-        for name, settings in tables["types"].items():
-            settings["role"] = name
+        for name in roles:
+            tables["types"].setdefault(name, {})["role"] = name
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
         tables["sharding"] = {"quiet_period": "100ms"}
         ports = free_ports(len(roles))
         hosts = []
         for name, port, role in zip("abc", ports, roles):
             cluster = {**PATIENT, "roles": [role], "members_min": len(roles)}
-            member = Member(name, port, [f"127.0.0.1:{ports[0]}"], cluster, tables, **node)
+            member = Member(name, port, [f"127.0.0.1:{ports[0]}"], cluster, tables, takes_defaults=True, **node)
             hosts.append(self.enterContext(member).start())
         for host in hosts:
             self.wait_ready(host)

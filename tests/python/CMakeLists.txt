@@ -20,6 +20,11 @@ foreach(name sdk host stored_data life_cycle debuggers)
   shoal_python_test(${name})
 endforeach()
 shoal_quick_tier(python.sdk python.host)
+# The oldest supported Python is that of Debian 12.
+add_test(NAME python.sdk_on_debian COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_sdk.py)
+get_test_property(python.sdk ENVIRONMENT sdk_environment)
+set_tests_properties(python.sdk_on_debian PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
+                     ENVIRONMENT "${sdk_environment};SHOAL_TEST_PYTHON=/usr/bin/python3")
 add_executable(parallel_init parallel_init.cpp)
 target_link_libraries(parallel_init PRIVATE shoal_sdk shoal_options Threads::Threads ${CMAKE_DL_LIBS})
 shoal_python_test(generations ENVIRONMENT SHOAL_PARALLEL_INIT=$<TARGET_FILE:parallel_init>)

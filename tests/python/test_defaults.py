@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import sys
+import tempfile
 import threading
 import time
 import unittest
@@ -111,7 +112,10 @@ class Defaults(unittest.TestCase):
         topics.create(self.bootstrap, names, {"retention.ms": str(7 * 1440 * MINUTE_MS)})
         tables = {"kafka": {"bootstrap_servers": self.bootstrap}}
         tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{prefix}-log-"}
-        cluster = Cluster("abc", seeds=3, tables=tables, takes_defaults=True, accept_modules=True)
+        key = self.enterContext(tempfile.NamedTemporaryFile(buffering=0))
+        key.write(os.urandom(32).hex().encode())
+        node = {"accept_modules": True, "module_key_file": key.name}
+        cluster = Cluster("abc", seeds=3, tables=tables, takes_defaults=True, **node)
         self.addCleanup(cluster.close)
         first = cluster.start().hosts[0]
         first.wait_members(dict.fromkeys("abc", "Up"))

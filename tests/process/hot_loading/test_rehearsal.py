@@ -153,6 +153,7 @@ class Differences(RehearsalCase):
         tables["types.logbook"] = {"durability": "events", "reads": ["airport"], "passivate_after": "1s"}
         tables["types.airport"] = {"durability": "state", "replicated": True, "shards": 3}
         tables["types.archive"] = {"shards": 3}
+        tables["types.loader"] = {"durability": "none"}
         tables["types.stamper"] = {"workers": "partitions"}
         for name in ("logbook", "stamper"):
             tables["sources"].append({**tables["sources"][0], "name": name, "type": name})

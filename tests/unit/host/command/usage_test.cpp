@@ -191,6 +191,8 @@ TEST_F(ConfigCommands, KafkaRequirementsCoverPatternsAndAHostThatOnlyReads) {
 bootstrap_servers = "broker:9092"
 [[modules]]
 path = "shop.so"
+[types.order]
+durability = "none"
 [[sources]]
 name = "orders"
 topics = ["plain", '^eu\.(de|fr)', "^orders?-", "^a|b"]
@@ -217,6 +219,7 @@ TEST_F(ConfigCommands, WhatAHostWouldRefuseAtItsStartIsNamedAtOnce) {
   EXPECT_EQ(outcome.err,
             "shoal: node.data_dir /dev/null/data cannot be created: /dev/null is not a directory: choose "
             "another path\n"
+            "shoal: journal.directory: /dev/null: cannot be opened: Not a directory\n"
             "shoal: module file /no/such/module.so: cannot be read: No such file or directory\n");
   EXPECT_EQ(run_shoal({"run", "--config", file_}).exit_code, 78);
 }
