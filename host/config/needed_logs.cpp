@@ -65,7 +65,8 @@ void assume_durable(Config& config, const Document& file, const std::string& typ
 }
 
 std::string journal_mode_of_file(Config config, const std::vector<GivenElement>& elements) {
-  const std::string without_application = journal_mode(Config{{HostConfig(config)}, {}});
+  const HostConfig& host = config;
+  const std::string without_application = journal_mode(Config{host, {}});
   if (without_application != "on") return journal_mode(config);
   if (config.types.empty() && config.sources.empty() && !config.modules.empty()) return without_application;
   for (const std::string& name : undecided_types(config, elements))
