@@ -116,7 +116,7 @@ class Pipelines(HostCase):
 
     def test_stateless_lines_lose_no_word_at_a_kill(self):
         tables = self.example("word-count")
-        tables["types"]["line"]["durability"] = "none"
+        tables["types"] |= {"line": {**tables["types"]["line"], "durability": "none"}, "word": {}}
         host = self.host(tables)
         self.produce(self.topic("lines"), lines(LINES))
         host.start().wait(

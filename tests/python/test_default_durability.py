@@ -71,6 +71,11 @@ class DefaultDurability(HostCase):
         tables = {"kafka": {"bootstrap_servers": self.bootstrap}, **tables}
         return self.enterContext(Host(tables, takes_defaults=True, accept_modules=True))
 
+    def test_a_plan_that_seems_to_rename_a_type_says_how_to_keep_its_states(self):
+        host = self.host(application(ACCOUNT)).start_ready()
+        plan = host.apply(application(ACCOUNT.replace("Account", "Wallet")), code=1)
+        self.assertIn('set types.wallet.renamed_from = "account"', plan)
+
     def test_a_state_survives_a_failed_turn_and_a_kill(self):
         host = self.host(application(ACCOUNT)).start_ready()
         self.assertEqual([500, None, 501], [pay(host, cents) for cents in (500, 13, 1)])

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/config/topic_pattern.hpp"
+#include "host/engine/shard_tables/tell_windows.hpp"
 
 namespace shoal::control {
 namespace {
@@ -24,6 +25,10 @@ bool is_letter_stored(const LetterParts& parts, const engine::DeadLetterEntry& l
   if (!letter.sender) return false;
   const auto type = parts.types->known(letter.type);
   if (letter.kind == Kind::tell && type && type->is_durable) return true;
+  const auto sender = parts.types->known(letter.sender->type);
+  const bool is_kept =
+      sender && sender->is_durable && cluster::active_version() >= engine::kept_tells_version;
+  if (letter.kind == Kind::tell && is_kept) return true;
   // An undeliverable tell or a cancelled ask is stored by its sender. The latter is also listed under it.
   const bool is_output =
       letter.kind == Kind::tell || (letter.sender->type == letter.type && letter.sender->id == letter.id);

@@ -68,6 +68,7 @@ class KeptTells(unittest.TestCase):
         self.start(shards=2)
         self.send(["a", "b"])
         self.host.wait_equal(2, self.letters, "both are dead letters")
+        self.assertNotIn("cannot be replayed", self.host.shoal("dead-letters")[1])
         self.host.kill()
         self.file.touch()
         self.host.start_ready()
