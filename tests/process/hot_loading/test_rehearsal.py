@@ -228,6 +228,7 @@ class Limits(RehearsalCase):
         tables["types.airport"] = {"durability": "state", "replicated": True, "shards": 1}
         tables["types.loader"] = {"local": True, "workers": 1, "reads": ["airport"]}
         tables["types.loader"]["change_message"] = "change"
+        tables["types.archive"] = {"durability": "none"}
         host = self.start_fed(30, tables=tables)
         self.assertEqual(204, host.ask("airport", "IAH", "fee", {"amount": 7})[0])
         host.wait_equal(1, lambda: host.status()["replicas"][0]["entities"], "the copies of the airport")
