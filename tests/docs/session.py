@@ -2,13 +2,14 @@
 
 import contextlib
 import os
-import signal
+import socket
 import subprocess
 
 from pages import missing
 
 END_OF_STEP = "----- end of a step -----"
 SECONDS_MAX = 900  # ends a session in which a loop waits for something that never happens
+PORT = 8558  # the pages use the default management port
 
 
 def environment(home):
@@ -19,8 +20,29 @@ def environment(home):
     return {**inherited, **library, "HOME": str(home), "CCACHE_DIR": cache}
 
 
+def require_free_port():
+    """Otherwise the pages' commands would reach another host, which has its own Kafka and application."""
+    with socket.socket() as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            probe.bind(("127.0.0.1", PORT))
+        except OSError as error:
+            raise AssertionError(f"port {PORT} is not free; `ss -ltnp` shows who listens on it") from error
+
+
+def watchdog(group):
+    """A process that kills a process group once its input closes, so also if the test itself is killed."""
+    return subprocess.Popen(
+        ["bash", "-c", f"read -r; kill -KILL -- -{group} 2>/dev/null"],
+        stdin=subprocess.PIPE,
+        start_new_session=True,
+    )
+
+
 def run(steps, checkout, home, launcher):
     """The output of each step that has succeeded. Prints the transcript, and kills what is left running."""
+    if not launcher:  # a launcher gives the shell its own network
+        require_free_port()
     script = "set -e\n" + "".join(f"{step.commands}\necho '{END_OF_STEP}'\n" for step in steps)
     transcript = home / "transcript"
     with open(transcript, "wb") as output:
@@ -33,13 +55,8 @@ def run(steps, checkout, home, launcher):
             stderr=subprocess.STDOUT,
             start_new_session=True,
         )
-    try:
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            shell.wait(SECONDS_MAX)
-    finally:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(shell.pid, signal.SIGKILL)
-        shell.wait()
+    with shell, watchdog(shell.pid), contextlib.suppress(subprocess.TimeoutExpired):
+        shell.wait(SECONDS_MAX)
     text = transcript.read_text(encoding="utf-8", errors="replace")
     print(text)
     return text.split(END_OF_STEP)[:-1]
