@@ -4,6 +4,7 @@
 #include <link.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <cstring>
 #include <functional>
 #include <sstream>
@@ -120,6 +121,12 @@ std::string newest_like(const std::string& version, const std::set<std::string>&
   return newest.empty() ? "older versions" : newest;
 }
 
+// A preloaded library replaces the system's on purpose, as conda's OpenSSL does for its Python.
+bool is_preloaded(std::string_view path) {
+  const char* preloaded = std::getenv("LD_PRELOAD");
+  return preloaded != nullptr && std::string_view(preloaded).find(path) != std::string_view::npos;
+}
+
 }  // namespace
 
 Result<ResolvedLibraries> resolve_libraries(const std::filesystem::path& file, const ElfSummary& elf) {
@@ -141,7 +148,8 @@ Result<void> check_libraries(const ResolvedLibraries& libraries) {
                    name, bundle_advice);
     }
     const auto mapped = find_mapped(name);
-    if (!mapped || mapped_fingerprint(name) == file_fingerprint(path)) continue;
+    if (!mapped || is_preloaded(mapped->dlpi_name) || mapped_fingerprint(name) == file_fingerprint(path))
+      continue;
     return error(
         ErrorCode::failed,
         "it needs {}, but would run with a different {}, which this host has already loaded from {}: {}",
