@@ -66,7 +66,8 @@ class Pipelines(HostCase):
         hosts = []
         for name, port, role in zip("abc", ports, roles):
             cluster = {**PATIENT, "roles": [role], "members_min": len(roles)}
-            member = Member(name, port, [f"127.0.0.1:{ports[0]}"], cluster, tables, takes_defaults=True, **node)
+            seeds = [f"127.0.0.1:{ports[0]}"]
+            member = Member(name, port, seeds, cluster, tables, takes_defaults=True, **node)
             hosts.append(self.enterContext(member).start())
         for host in hosts:
             self.wait_ready(host)

@@ -235,7 +235,13 @@ class SkipMore(SkipCase):
 
     def test_full_log_drops_no_letter(self):
         self.begin({**DURABLE, "dead_letter_topic": ""}, *[LARGE] * 700)
-        self.host.wait_finished(700)
+
+        # If Kafka rejects the outputs early enough, the shard stalls before its last records.
+        def has_run():
+            health = self.host.get("/healthz?verbose")[1]
+            return self.host.source()["done_total"] == 700 or "no input" in health
+
+        self.host.wait(has_run, "all records have run, or the shard has stalled")
 
         def is_refused():
             errors = self.host.shoal(*self.printed("emits_rejected"), "--yes", seconds=300)[2]

@@ -14,7 +14,7 @@
 #include "shoal/abi/module.h"
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/names.hpp"
-#include "shoal/detail/unlisted_members.hpp"
+#include "shoal/detail/type_info.hpp"
 #include "shoal/host.hpp"
 #include "shoal/testkit/misuse.hpp"
 
