@@ -243,8 +243,9 @@ class PartitionWatermarks(HostCase):
         def why():
             return " ".join(self.host.shoal("why")[1].split())
 
-        self.host.wait(lambda: "wait for input" in why(), why, every=0.2)
-        self.assertIn('idle_partitions = "clock" in source in', why())
+        # The table of watermarks names the windows at once, and the advice follows after `progress_warning`.
+        self.host.wait(lambda: 'idle_partitions = "clock" in source in' in why(), why, every=0.2)
+        self.assertIn("wait for input", why())
         self.expect(0, timed=1, closed=0)
         self.source["idle_partitions"] = "clock"
         self.host.apply(shoal_host.application_of(self.tables))
