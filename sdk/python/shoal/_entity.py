@@ -134,7 +134,8 @@ def flow_class(function: Any) -> type["Entity"]:
 
 def members(cls: type) -> dict[str, Any]:
     """Return the attributes of a class and its bases, in the order of their declaration."""
-    return {name: value for base in reversed(cls.__mro__) for name, value in vars(base).items()}
+    # Modules load in parallel, and Python adds its cache of annotations to a base that they share.
+    return {name: value for base in reversed(cls.__mro__) for name, value in vars(base).copy().items()}
 
 
 def marked(cls: type, role: str) -> dict[str, Any]:

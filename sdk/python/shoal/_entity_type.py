@@ -35,13 +35,14 @@ NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.-]{0,63}")
 
 def entity_types(module: ModuleType) -> list["EntityType"]:
     """Return the flows and public entity classes with handlers that a module defines or imports."""
-    classes = [one for one in vars(module).values() if isinstance(one, type) and issubclass(one, Entity)]
+    values = list(vars(module).values())  # a thread that the module has started may add globals
+    classes = [one for one in values if isinstance(one, type) and issubclass(one, Entity)]
     public = [
         one
         for one in classes
         if one.__name__[0] != "_" and (marked(one, "handler") or marked(one, "on_start"))
     ]
-    functions = dict.fromkeys(filter(inspect.isfunction, vars(module).values()))
+    functions = dict.fromkeys(filter(inspect.isfunction, values))
     public += [flow_class(one) for one in functions if vars(one).get("_role") == "flow"]
     if not public:
         raise TypeError(

@@ -1,6 +1,7 @@
 """Goal: mistakes in a type are refused, and no stored field is dropped. Method: one small class per case."""
 
 import json
+import sys
 import types
 from dataclasses import dataclass
 from datetime import timedelta
@@ -208,3 +209,31 @@ def test_an_integer_may_have_a_fraction_of_zero():
     for body in (b"5.5", b"5.0e-1", b'"5"'):
         with pytest.raises(shoal.DecodeError, match="message 'set-limit': Expected `int`"):
             kit.send(cards.CardHolder.set_limit, "c", body)
+
+
+@pytest.mark.parametrize("changed", ["base", "module"])
+def test_other_threads_may_add_attributes_during_a_load(changed):
+    class Shared(shoal.Entity):
+        pass
+
+    class Counter(Shared):
+        @shoal.handler
+        def get(self, ctx): ...
+
+    module = types.ModuleType("busy")
+    module.Counter = Counter
+    owner = Shared if changed == "base" else module
+
+    def interleave(frame, event, argument):
+        """Does what another thread could do before each line."""
+        if len(vars(owner)) < 200:
+            setattr(owner, f"__added_{len(vars(owner))}__", None)
+        return interleave
+
+    former = sys.gettrace()
+    sys.settrace(interleave)
+    try:
+        found = entity_types(module)
+    finally:
+        sys.settrace(former)
+    assert [one.name for one in found] == ["counter"]
