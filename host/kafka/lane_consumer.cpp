@@ -53,6 +53,13 @@ struct LaneConsumer::State {
     std::optional<Clock::time_point> leader_until;  // while it is set, `leaders` fetches the partition
   };
 
+  // What a slot knew when it was vacated. It carries over if the lane assigns the partition again before its
+  // next poll, at an offset that the slot had reached.
+  struct Vacated {
+    PartitionStart reached;
+    EpochCheck epochs;
+  };
+
   State(const std::string& of_group, std::size_t prefetch_bytes)
       : commits(of_group), limiter(prefetch_bytes) {}
 
@@ -66,6 +73,7 @@ struct LaneConsumer::State {
   Client leaders;
   std::optional<std::string> group;  // the group name that records carry
   std::vector<Slot> slots;
+  std::optional<Vacated> vacated;
   LentMessages lent;
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
@@ -88,10 +96,29 @@ struct LaneConsumer::State {
 
   ReadAhead::Input input_of(PartitionSlot index) {
     Slot& slot = at(index);
-    return {slot.queue.get(), slot.next, lent, [this, index](const rd_kafka_message_t& error) {
+    return {slot.queue.get(), slot.next, lent,
+            [this, index](const rd_kafka_message_t& error) {
               partition_error(index, error);
               return !at(index).halted;
-            }};
+            },
+            [this, index](EpochPosition position) { return validate(index, position); }};
+  }
+
+  // A seek with an epoch outdates all prefetched records at once. librdkafka then fetches nothing until the
+  // leader has confirmed the position, or else reports an error.
+  bool validate(PartitionSlot index, EpochPosition position) {
+    Slot& slot = at(index);
+    slot.end.reset();
+    fetches.assigned();
+    const PartitionListHandle list(rd_kafka_topic_partition_list_new(1));
+    rd_kafka_topic_partition_t& entry =
+        *rd_kafka_topic_partition_list_add(list.get(), slot.topic.c_str(), slot.partition.value);
+    entry.offset = position.offset.value;
+    rd_kafka_topic_partition_set_leader_epoch(&entry, position.epoch);
+    const ErrorHandle failure{rd_kafka_seek_partitions(fetcher_of(slot), list.get(), 0)};
+    if (failure || entry.err != RD_KAFKA_RESP_ERR__IN_PROGRESS)
+      halt_until_reassigned(index, slot.next, "could not be fetched again");
+    return !slot.halted;
   }
 
   void wake() const {
@@ -185,6 +212,9 @@ struct LaneConsumer::State {
     free_slot->use = ++uses;
     free_slot->halted = false;
     free_slot->ahead = {};
+    if (vacated && vacated->reached.topic == start.topic && vacated->reached.partition == start.partition &&
+        start.offset.value > 0 && start.offset <= vacated->reached.offset)
+      free_slot->ahead.epochs() = vacated->epochs;
     free_slot->leader_until.reset();
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
     limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
@@ -261,8 +291,10 @@ struct LaneConsumer::State {
   }
 
   void vacate(PartitionSlot index) {
-    drain(at(index));
-    at(index).queue.reset();
+    Slot& slot = at(index);
+    drain(slot);
+    vacated = {{slot.topic, slot.partition, slot.ahead.epochs().reached(slot.next)}, slot.ahead.epochs()};
+    slot.queue.reset();
     limiter.remove(index);
     std::erase_if(events, [index](const ConsumerEvent& event) {
       return event.kind != ConsumerEvent::Kind::unreachable && event.kind != ConsumerEvent::Kind::failed &&
@@ -270,29 +302,50 @@ struct LaneConsumer::State {
     });
   }
 
-  void partition_error(PartitionSlot index, rd_kafka_resp_err_t code, std::string_view detail,
-                       Offset offset) {
+  void report(PartitionSlot index, ConsumerEvent event) {
     Slot& slot = slots[index.value];
     if (slot.halted) return;
-    ConsumerEvent event = partition_event(name_of(slot.topic, slot.partition), code, detail,
-                                          offset.value >= 0 ? offset : slot.next);
     event.slot = index;
     // librdkafka would skip the corrupt batch.
-    slot.halted = event.kind == ConsumerEvent::Kind::damaged;
+    slot.halted = event.kind == ConsumerEvent::Kind::damaged || event.kind == ConsumerEvent::Kind::misrouted;
     events.push_back(std::move(event));
     wake();  // take() may have found it after the lane's poll()
   }
 
+  // Only a truncation is reported with an offset that the lane has passed.
+  void partition_error(PartitionSlot index, rd_kafka_resp_err_t code, std::string_view detail,
+                       Offset offset) {
+    Slot& slot = slots[index.value];
+    report(index, partition_event(name_of(slot.topic, slot.partition), code, detail,
+                                  std::max(offset, slot.ahead.epochs().reached(slot.next))));
+  }
+
+  void halt_until_reassigned(PartitionSlot index, Offset offset, std::string_view why) {
+    const Slot& slot = slots[index.value];
+    ConsumerEvent event;
+    event.kind = ConsumerEvent::Kind::misrouted;
+    event.offset = offset;
+    event.message = fmt::format("{}: offset {} {}; the partition will be reassigned",
+                                name_of(slot.topic, slot.partition), offset.value, why);
+    report(index, std::move(event));
+  }
+
   void partition_error(PartitionSlot index, const rd_kafka_message_t& message) {
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return end_reached(index, Offset{message.offset});
-    partition_error(index, message.err, rd_kafka_message_errstr(&message), Offset{message.offset});
+    const Slot& slot = slots[index.value];
+    const std::string_view detail = rd_kafka_message_errstr(&message);
+    if (is_truncation(message))
+      return report(index, truncation_event(name_of(slot.topic, slot.partition), detail));
+    partition_error(index, message.err, detail, Offset{message.offset});
   }
 
   // Reports the end of the log only if it lies beyond the last record. Otherwise the records already imply
   // it.
   void end_reached(PartitionSlot index, Offset end) {
-    slots[index.value].end = end;
-    if (end <= slots[index.value].next) return;
+    Slot& slot = slots[index.value];
+    slot.end = end;
+    if (end <= slot.next) return;
+    slot.ahead.epochs().end_reached(slot.next, end);
     ConsumerEvent event;
     event.kind = ConsumerEvent::Kind::end_reached;
     event.slot = index;
@@ -313,17 +366,8 @@ struct LaneConsumer::State {
       }
       return;
     }
-    if (!index || slots[index->value].halted) return;  // the partition is unassigned or halted
-    Slot& slot = slots[index->value];
-    slot.halted = true;
-    ConsumerEvent event;
-    event.kind = ConsumerEvent::Kind::misrouted;
-    event.slot = *index;
-    event.offset = Offset{message.offset};
-    event.message = fmt::format(
-        "{}: offset {} was delivered outside of the partition's queue; the partition will be reassigned",
-        name_of(slot.topic, slot.partition), message.offset);
-    events.push_back(std::move(event));
+    if (!index) return;  // the partition is unassigned
+    halt_until_reassigned(*index, Offset{message.offset}, "was delivered outside of the partition's queue");
   }
 
   void handle_failed(rd_kafka_resp_err_t code, std::string_view detail) {
@@ -533,6 +577,12 @@ void LaneConsumer::poll(std::vector<ConsumerEvent>& events) {
     }
   }
   state_->fetches.update();
+  state_->vacated.reset();
+  for (const ConsumerEvent& event : state_->events) {
+    if (event.kind != ConsumerEvent::Kind::offset_out_of_range) continue;
+    State::Slot& slot = state_->at(event.slot);
+    slot.ahead.epochs().failure_reported(event.offset, slot.next);
+  }
   std::move(state_->events.begin(), state_->events.end(), std::back_inserter(events));
   state_->events.clear();
 }

@@ -66,14 +66,37 @@ bool ReadAhead::open_next(const Input& input) {
     bytes_ -= message->len;
     if (!is_error(message.get()) || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
       broker_ = rd_kafka_message_broker_id(message.get());
-    if (!is_error(message.get())) {
+    if (is_error(message.get())) {
+      if (!input.on_error(*message)) break;
+      continue;
+    }
+    const std::int32_t epoch = rd_kafka_message_leader_epoch(message.get());
+    if (epochs_.admits(epoch, input.next)) {
       open_ = std::move(message);
       cursor_ = RecordCursor(open_.get());
       return true;
     }
-    if (!input.on_error(*message)) break;
+    if (!begin_validation(input, epoch)) break;
   }
   return false;
+}
+
+// Discards what has been prefetched behind a batch with the new `epoch`. Errors that do not arise from the
+// discarded offsets are passed on, because librdkafka may not repeat them.
+bool ReadAhead::begin_validation(const Input& input, std::int32_t epoch) {
+  const std::size_t count = message_count(input.queue);  // the queue is refilled meanwhile
+  for (std::size_t discarded = 0; discarded < count || first_ < end_; ++discarded) {
+    if (first_ == end_ && !refill(input.queue)) break;
+    const MessageHandle message(messages_[first_++]);
+    bytes_ -= message->len;
+    if (!is_error(message.get())) {
+      epoch = std::max(epoch, rd_kafka_message_leader_epoch(message.get()));
+    } else if (message->err != RD_KAFKA_RESP_ERR__PARTITION_EOF &&
+               message->err != RD_KAFKA_RESP_ERR__BAD_MSG) {
+      if (!input.on_error(*message)) return false;
+    }
+  }
+  return input.validate(epochs_.begin_validation(epoch, input.next));
 }
 
 std::size_t ReadAhead::take(const Input& input, shoal_bytes group, std::span<shoal_record> records) {
@@ -103,7 +126,9 @@ std::span<const std::int64_t> ReadAhead::peek(const Input& input) {
     std::size_t following = first_;
     for (Offset next = input.next; timestamps_ms_.size() < read_ahead_max; next = Offset{record.offset + 1}) {
       if (ahead.is_at_end()) {
-        if (following == end_ || is_error(messages_[following])) break;
+        if (following == end_ || is_error(messages_[following]) ||
+            rd_kafka_message_leader_epoch(messages_[following]) != rd_kafka_message_leader_epoch(open_.get()))
+          break;
         ahead = RecordCursor(messages_[following++]);
       }
       ahead.read(record);
@@ -123,6 +148,7 @@ void ReadAhead::drain(rd_kafka_queue_t* queue, LentMessages& lent) {
     bytes_ = 0;
   } while (refill(queue));
   cursor_ = {};
+  epochs_.fetch_stopped();
   timestamps_ms_.clear();
   peeked_first_ = 0;
 }

@@ -1,8 +1,8 @@
 #pragma once
 // ReadAhead turns the messages of a partition's queue into records, and lets a consumer look at the next
 // ones, which librdkafka's queues do not allow. It holds the messages that it has removed from the front of
-// the queue, in their order, and including errors. It is refilled only when it is empty. Only this folder
-// uses it. [lane]
+// the queue, in their order, and including errors. It is refilled only when it is empty. It withholds the
+// batches that its EpochCheck does not admit. Only this folder uses it. [lane]
 
 #include <librdkafka/rdkafka.h>
 
@@ -13,6 +13,7 @@
 #include <span>
 #include <vector>
 
+#include "host/kafka/epoch_check.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/record_cursor.hpp"
 #include "shoal/base/ids.hpp"
@@ -49,15 +50,19 @@ class ReadAhead {
     LentMessages& lent;
     // Receives an error in its place among the records. Returns false if no further record may be read.
     std::function<bool(const rd_kafka_message_t&)> on_error;
+    // Fetches again from the position, once the leader has validated it. Its result is like that of
+    // `on_error`.
+    std::function<bool(EpochPosition)> validate;
   };
 
   // Fills `records`, and returns the count, which is 0 only if there are none.
   std::size_t take(const Input& input, shoal_bytes group, std::span<shoal_record> records);
-  // Returns the timestamps of the next records, up to the next error.
+  // Returns the timestamps of the next records, up to the next error or change of the leader epoch.
   std::span<const std::int64_t> peek(const Input& input);
   // Stops the queue's wake-ups, and discards all messages. It must be called before the object is destroyed.
   void drain(rd_kafka_queue_t* queue, LentMessages& lent);
 
+  EpochCheck& epochs() { return epochs_; }
   // The id of the broker that has sent the latest record or end of the partition, or -1.
   std::int32_t broker() const { return broker_; }
   // These two functions count the queue too. Only the patched library knows the bytes.
@@ -67,6 +72,7 @@ class ReadAhead {
  private:
   bool refill(rd_kafka_queue_t* queue);
   bool open_next(const Input& input);
+  bool begin_validation(const Input& input, std::int32_t epoch);
 
   MessageHandle open_;  // the message that `cursor_` reads
   RecordCursor cursor_;
@@ -77,6 +83,7 @@ class ReadAhead {
   std::vector<std::int64_t> timestamps_ms_;  // those from `peeked_first_` on belong to the next records
   std::size_t peeked_first_ = 0;
   std::int32_t broker_ = -1;
+  EpochCheck epochs_;
 };
 
 }  // namespace shoal::kafka

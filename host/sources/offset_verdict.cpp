@@ -19,14 +19,21 @@ std::string how_to_correct(const config::Source& source) {
 
 }  // namespace
 
-std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets) {
+std::string seek_options(const std::map<std::string, Offset>& targets) {
   std::string options;
   for (const auto& [partition, offset] : targets)
-    options += fmt::format("{}{}={}", options.empty() ? "" : " --to ", partition, offset.value);
+    options += fmt::format("{}--to {}={}", options.empty() ? "" : " ", partition, offset.value);
+  return options;
+}
+
+std::string seek_commands(const std::string& source, const std::map<std::string, Offset>& targets) {
   return fmt::format(
-      "to keep the states and continue with the first new record, run 'shoal source pause {0}', "
-      "'shoal source seek {0} --to {target} --yes' and 'shoal source resume {0}'",
-      source, fmt::arg("target", options));
+      "'shoal source pause {0}', 'shoal source seek {0} {1} --yes' and 'shoal source resume {0}'", source,
+      seek_options(targets));
+}
+
+std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets) {
+  return "to keep the states and continue with the first new record, run " + seek_commands(source, targets);
 }
 
 std::string reset_step(const std::string& source) {

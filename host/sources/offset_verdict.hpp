@@ -21,6 +21,11 @@ struct OffsetVerdict {
   std::string reason;      // what was lost and, for `hold`, advice for the operator
 };
 
+// The options with which a seek moves the partitions to `targets`, which are keyed by the partitions' names.
+std::string seek_options(const std::map<std::string, Offset>& targets);
+// The commands that pause the source, make that seek, and resume the source.
+std::string seek_commands(const std::string& source, const std::map<std::string, Offset>& targets);
+
 // Advice for partitions that have lost records which were processed. `targets` has the offset of the first
 // new record, by the partition's name. The second function adds the ways out for a topic that was recreated.
 std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets);

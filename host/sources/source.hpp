@@ -53,6 +53,13 @@ struct Source {
     std::vector<engine::PartitionEvent> partitions;  // those of the request that is under way
     PartitionCounts first_counts;                    // at the time when the source was opened
   };
+  // A partition that has lost records which were consumed.
+  struct Truncation {
+    Offset first;  // the first lost offset
+    // The consumer has found it by the leader's epoch, and so has consumed no record of the new log.
+    bool is_validated = false;
+    bool is_reader_told = false;
+  };
   // What TopicWatch compares the topics with. The vectors have one entry for each of `partitions`.
   struct TopicHistory {
     std::vector<LogIdentity> logs;  // detect a recreated topic
@@ -60,6 +67,7 @@ struct Source {
     std::set<std::string> gone;     // the topics that were missing at the last check
     // The partitions that were recreated or truncated. The source is held until all have had a seek.
     std::set<std::string> broken;
+    std::map<std::size_t, Truncation> truncated;  // those of `broken` that were truncated, by their index
   };
 
   // `settings` is a source of `of_config`. `run` is this host's CommitNote::run.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/engine/partitions/source_reader.hpp"
 #include "host/sources/offset_verdict.hpp"
 #include "host/sources/partition_name.hpp"
 
@@ -25,20 +26,89 @@ void forget_sought(Source& source) {
     const std::string name = name_of(plan.topic, plan.partition);
     if (!sought.contains(name)) continue;
     source.history.logs[i] = source.history.ends[i] = LogIdentity();
+    source.history.truncated.erase(i);
     if (source.history.broken.erase(name) > 0) source.history.gone.erase(plan.topic);
   }
+}
+
+// Requires: the source's mutex is locked.
+void forget_issues(Source& source, const engine::PartitionPlan& plan) {
+  source.issues.forget(
+      {engine::PartitionEvent::Kind::left, source.index, plan.topic, plan.partition, {}, ""});
+}
+
+// A consumer that has found a truncation reports the first lost offset, which is one that it has passed.
+// Returns the partition's index if the question is such a report.
+std::optional<std::size_t> truncated_partition(const Source& source, const engine::PartitionEvent& question) {
+  if (question.kind != engine::PartitionEvent::Kind::offset_gone) return std::nullopt;
+  for (std::size_t i = 0; i < source.partitions.size(); ++i) {
+    const engine::PartitionPlan& plan = source.partitions[i];
+    if (is_read_of(plan, question.topic) && plan.partition == question.partition &&
+        question.next < Offset{plan.counters->position})
+      return i;
+  }
+  return std::nullopt;
+}
+
+void note_truncation(Source& source, std::size_t index, Source::Truncation truncation) {
+  source.history.truncated[index] = truncation;
+  source.history.broken.insert(name_of(source.partitions[index].topic, source.partitions[index].partition));
+}
+
+// The reader stops the partition until a seek, and commits `start` as the group's offset.
+void reset_partition(const Source& source, const engine::PartitionPlan& plan, Offset start) {
+  source.send_to_reader(
+      plan, [topic = plan.topic, partition = plan.partition, start](engine::SourceReader& reader) {
+        reader.reset_topic(topic, partition, start);
+      });
+}
+
+std::map<std::string, Offset> by_name(const Source& source, const std::map<std::size_t, Offset>& offsets) {
+  std::map<std::string, Offset> named;
+  for (const auto& [index, offset] : offsets)
+    named[name_of(source.partitions[index].topic, source.partitions[index].partition)] = offset;
+  return named;
+}
+
+bool has_module_offsets(const Source& source) {
+  return !source.is_durable() && source.config->offsets == config::OffsetStorage::module;
 }
 
 // A durable type's journal has the offsets of the old records, so a restart does not help it.
 std::string step_after_loss(const Source& source, const std::map<std::size_t, Offset>& starts) {
   const config::Source& config = *source.config;
-  if (!source.is_durable() && config.offsets == config::OffsetStorage::module)
+  if (has_module_offsets(source))
     return fmt::format("stop the host, correct the offsets that module {} stores, and restart the host",
                        config.offsets_module);
-  std::map<std::string, Offset> targets;
-  for (const auto& [index, start] : starts)
-    targets[name_of(source.partitions[index].topic, source.partitions[index].partition)] = start;
-  return seek_step(config.name, targets);
+  return seek_step(config.name, by_name(source, starts));
+}
+
+// `firsts` has each partition's first new record. `processed` has, for some of them, the offset after the new
+// records that have run already.
+std::string step_after_truncation(const Source& source, const std::map<std::size_t, Offset>& firsts,
+                                  std::map<std::size_t, Offset> processed) {
+  if (processed.empty()) return step_after_loss(source, firsts);
+  const std::string cause = "some of the new records have been processed, but the earlier ones have not";
+  if (has_module_offsets(source)) return fmt::format("{}: {}", cause, step_after_loss(source, firsts));
+  processed.insert(firsts.begin(), firsts.end());
+  return fmt::format(
+      "{}, so no seek is exact: to keep the states, skip the unread records and process none twice, run {}; "
+      "to "
+      "skip none and process some twice, seek with {} instead",
+      cause, seek_commands(source.config->name, by_name(source, processed)),
+      seek_options(by_name(source, firsts)));
+}
+
+// Requires: a partition was truncated.
+std::string truncation_cause(const Source& source) {
+  const auto& truncated = source.history.truncated;
+  const engine::PartitionPlan& first = source.partitions[truncated.begin()->first];
+  return fmt::format(
+      "{}{} lost records that were already read, from offset {} on: a broker crashed, or an out-of-sync "
+      "replica became the leader",
+      name_of(first.topic, first.partition),
+      truncated.size() == 1 ? "" : fmt::format(" and {} more partitions", truncated.size() - 1),
+      truncated.begin()->second.first.value);
 }
 
 }  // namespace
@@ -75,6 +145,7 @@ std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
     return std::nullopt;
   const std::string reason = why_hold(source, counts_now);
   const bool fits = reason.empty();
+  if (!source.history.truncated.empty()) advise_on_truncation(source);
   if (!source.history.broken.empty() || (fits && !check_topics(source))) return std::nullopt;
   if (fits) answer_questions(source);
   if (!source.history.broken.empty()) return std::nullopt;
@@ -115,7 +186,13 @@ TopicWatch::Same TopicWatch::is_same(Source& source, const std::string& topic) {
   for (const LogIdentity& log : source.history.logs) comparable.push_back(log.is_known());
   const auto found = ask(source, topic, source.history.logs);
   if (!found) return Same::unanswered;
-  if (std::ranges::count(*found, LogAnswer::another, &LogFinding::answer) > 0) return Same::no;
+  for (std::size_t i = 0; i < found->size(); ++i) {
+    if ((*found)[i].answer != LogAnswer::another) continue;
+    const auto marks = ctx_.topics->watermarks(topic, source.partitions[i].partition, request_timeout);
+    if (!marks) return Same::unanswered;
+    // A log that still begins with older records has only been truncated.
+    if ((*found)[i].first <= marks.value().low) return Same::no;
+  }
   if (!source.history.gone.contains(topic)) return Same::yes;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const engine::PartitionPlan& plan = source.partitions[i];
@@ -190,8 +267,19 @@ void TopicWatch::hold_recreated_topic(Source& source, const std::string& topic) 
     if (!marks) return;
     lows[i] = marks.value().low;
   }
-  hold_until_seek(
-      source, topic, lows,
+  {
+    // The partitions' issues are dropped, because their advice would distract from the seek that fixes all
+    // of them.
+    const std::lock_guard lock(source.mutex);
+    source.issues.forget_topic(topic);
+  }
+  ctx_.lanes->hold_source(source.index);
+  for (const auto& [index, low] : lows) {
+    source.history.broken.insert(name_of(topic, source.partitions[index].partition));
+    reset_partition(source, source.partitions[index], low);
+  }
+  source.set_state(
+      Source::State::held,
       fmt::format("topic {} was deleted and recreated while it was being read, so its offsets now refer to "
                   "other records: {}; {}",
                   topic, step_after_loss(source, lows),
@@ -216,7 +304,8 @@ std::optional<Offset> TopicWatch::first_new(const std::string& topic, Partition 
 
 // Handles a topic in which some partitions were truncated below the consumed position, and may already have
 // new records at those offsets. `lost` has the first such offset of each partition. If the brokers do not
-// report the end offsets of the other partitions, nothing changes and the check is retried.
+// report the end offsets of the other partitions, nothing changes and the check is retried. The advice
+// follows at the next check, when the lanes have stopped and have reported the other truncated partitions.
 void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
                                       std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
@@ -231,35 +320,70 @@ void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
     lost[i] = *first;
   }
   if (lost.empty()) return;
-  const auto& [first, end] = *lost.begin();
-  hold_until_seek(
-      source, topic, lost,
-      fmt::format("{}{} lost records that were already read, from offset {} on: a broker crashed, or an "
-                  "out-of-sync replica became the leader; {}",
-                  name_of(topic, source.partitions[first].partition),
-                  lost.size() == 1 ? "" : fmt::format(" and {} more partitions", lost.size() - 1), end.value,
-                  step_after_loss(source, lost)));
+  ctx_.lanes->hold_source(source.index);
+  for (const auto& [index, first] : lost) note_truncation(source, index, {first});
+  source.set_state(Source::State::held, truncation_cause(source));
 }
 
-// `starts` has the offset at which the group resumes, by partition.
-void TopicWatch::hold_until_seek(Source& source, const std::string& topic,
-                                 const std::map<std::size_t, Offset>& starts, std::string reason) const {
+// Called at each check until the truncated partitions have had their seek. A consumer's report is exact, so
+// it replaces an offset that follows from timestamps.
+void TopicWatch::advise_on_truncation(Source& source) const {
   {
-    // The partitions' issues are dropped, because their advice would distract from the seek that fixes all
-    // of them.
     const std::lock_guard lock(source.mutex);
-    source.issues.forget_topic(topic);
+    for (const engine::PartitionEvent& question : source.issues.questions()) {
+      if (const auto index = truncated_partition(source, question))
+        note_truncation(source, *index, {.first = question.next, .is_validated = true});
+    }
+    // Their own advice would distract from the seek that fixes all of them.
+    for (const auto& [index, truncation] : source.history.truncated)
+      forget_issues(source, source.partitions[index]);
   }
-  ctx_.lanes->hold_source(source.index);
-  for (const auto& [index, start] : starts) {
+  std::map<std::size_t, Offset> firsts;
+  bool may_be_recreated = false;
+  for (auto& [index, truncation] : source.history.truncated) {
     const engine::PartitionPlan& plan = source.partitions[index];
-    source.history.broken.insert(name_of(topic, plan.partition));
-    source.send_to_reader(plan,
-                          [topic, partition = plan.partition, at = start](engine::SourceReader& reader) {
-                            reader.reset_topic(topic, partition, at);
-                          });
+    firsts[index] = truncation.first;
+    may_be_recreated = may_be_recreated || !was_read(source, plan.topic);
+    if (!std::exchange(truncation.is_reader_told, true)) reset_partition(source, plan, truncation.first);
   }
-  source.set_state(Source::State::held, std::move(reason));
+  auto processed = ends_of_processed(source);
+  if (!processed) return;
+  source.set_state(
+      Source::State::held,
+      fmt::format("{}; {}{}", truncation_cause(source),
+                  step_after_truncation(source, firsts, std::move(*processed)),
+                  may_be_recreated ? "; if the topic was recreated, seek --to earliest instead" : ""));
+}
+
+// If the leader's epoch has not changed, the lanes consume the new log until a check notices. The last
+// consumed record then is among the new ones, which its timestamp shows. Returns the positions of such
+// partitions, or nullopt if the brokers do not respond.
+std::optional<std::map<std::size_t, Offset>> TopicWatch::ends_of_processed(const Source& source) const {
+  std::map<std::size_t, Offset> ends;
+  for (const std::string& topic : source.topics) {
+    std::vector<std::size_t> asked;
+    std::vector<kafka::PartitionTime> times;
+    for (const auto& [index, truncation] : source.history.truncated) {
+      const engine::PartitionPlan& plan = source.partitions[index];
+      const std::int64_t last_ms = plan.counters->last_timestamp;
+      if (plan.topic != topic || truncation.is_validated || last_ms < 0) continue;
+      asked.push_back(index);
+      times.push_back({plan.partition, last_ms});
+    }
+    if (asked.empty()) continue;
+    const auto lasts = ctx_.topics->first_since(topic, times, request_timeout);
+    for (kafka::PartitionTime& time : times) ++time.timestamp_ms;
+    const auto newer = ctx_.topics->first_since(topic, times, request_timeout);
+    if (!lasts || !newer) return std::nullopt;
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      const std::optional<Offset> last = lasts.value()[i];
+      const Offset position{source.partitions[asked[i]].counters->position};
+      if (last && last != newer.value()[i] && *last >= source.history.truncated.at(asked[i]).first &&
+          *last < position)
+        ends[asked[i]] = position;
+    }
+  }
+  return ends;
 }
 
 void TopicWatch::answer_questions(Source& source) {
@@ -269,7 +393,7 @@ void TopicWatch::answer_questions(Source& source) {
     questions = source.issues.take_questions();
   }
   for (engine::PartitionEvent& question : questions) {
-    if (answer(source, question)) continue;
+    if (source.history.broken.empty() && answer(source, question)) continue;
     const std::lock_guard lock(source.mutex);
     source.issues.ask_again(std::move(question));
   }
@@ -282,8 +406,27 @@ bool TopicWatch::was_read(const Source& source, const std::string& topic) {
   });
 }
 
-// Returns false if Kafka does not provide the information needed for an answer.
+// Handles a consumer's report of a truncation at `first`. The validation fails in a recreated topic too,
+// which has no record that is as old as the last consumed one.
+void TopicWatch::hold_validated(Source& source, std::size_t index, Offset first) {
+  const engine::PartitionPlan& plan = source.partitions[index];
+  const auto marks = ctx_.topics->watermarks(plan.topic, plan.partition, request_timeout);
+  const auto newer =
+      first_new(plan.topic, plan.partition, plan.counters->last_timestamp, Offset{plan.counters->position});
+  if (!marks || !newer) return;
+  if (*newer <= marks.value().low) source.history.gone.insert(plan.topic);
+  const Same same = is_same(source, plan.topic);
+  if (same == Same::no) hold_recreated_topic(source, plan.topic);
+  if (same == Same::yes) hold_truncated_topic(source, plan.topic, {{index, first}});
+}
+
+// Returns false if the question remains open, for example because Kafka does not provide the information
+// needed for an answer.
 bool TopicWatch::answer(Source& source, const engine::PartitionEvent& question) {
+  if (const auto index = truncated_partition(source, question)) {
+    hold_validated(source, *index, question.next);
+    return false;  // the advice is derived from it
+  }
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
   bool has_diverged = question.kind == engine::PartitionEvent::Kind::stopped;

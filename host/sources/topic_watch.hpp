@@ -43,11 +43,12 @@ class TopicWatch {
   void hold_truncated_topic(Source& source, const std::string& topic, std::map<std::size_t, Offset> lost);
   std::optional<Offset> first_new(const std::string& topic, Partition partition, std::int64_t last_ms,
                                   Offset next) const;
-  void hold_until_seek(Source& source, const std::string& topic, const std::map<std::size_t, Offset>& starts,
-                       std::string reason) const;
+  void advise_on_truncation(Source& source) const;
+  std::optional<std::map<std::size_t, Offset>> ends_of_processed(const Source& source) const;
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
   bool answer(Source& source, const engine::PartitionEvent& question);
+  void hold_validated(Source& source, std::size_t index, Offset first);
 
   const SourceContext& ctx_;
   TopicFinder& finder_;

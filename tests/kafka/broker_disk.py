@@ -22,10 +22,15 @@ def cut_log(folder: pathlib.Path):
     (segment,) = folder.glob("*.log")
     data = segment.read_bytes()
     position, end = next(batch for batch in batches(data) if batch[0] >= len(data) // 2)
-    segment.write_bytes(data[:position])
+    replace_log(folder, data[:position])
+    return end
+
+
+def replace_log(folder: pathlib.Path, data):
+    (segment,) = folder.glob("*.log")
+    segment.write_bytes(data)
     for derived in [*folder.glob("*.index"), *folder.glob("*.timeindex"), *folder.glob("*.snapshot")]:
         derived.unlink()
-    return end
 
 
 def damage_record(folder: pathlib.Path, offset):

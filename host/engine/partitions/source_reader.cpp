@@ -276,6 +276,10 @@ void SourceReader::tick(Clock::time_point now) {
     }
     partition->counters().blocker.store(blockers(*partition).first(), std::memory_order_relaxed);
     if (!partition->is_assigned()) continue;
+    // A source is held at its first truncated partition, but the advice must name the others too.
+    if (plan_.is_held && !batch_is_out_ && !partition->has_failed() &&
+        !consumer_->is_suspended(partition->slot()))
+      consumer_->peek(partition->slot());
     if (!batch_is_out_ && partition->starved_ticks() >= replica_timeout_ticks)
       consumer_->fetch_from_leader(partition->slot());
     partition->counters().avoided_replica.store(consumer_->avoided_replica(partition->slot()),
@@ -340,6 +344,12 @@ void SourceReader::handle(const kafka::ConsumerEvent& event) {
         const bool has_expired = partition->proof_step() == ProofStep::again;
         partition->set_proof(has_expired ? std::nullopt : partition->proof(), ProofStep::successor);
         reassign(*partition);
+        break;
+      }
+      if (event.offset < partition->position()) {  // the partition was truncated there, so it never resumes
+        if (partition->fail(LanePartition::Failure::stopped))
+          on_issue_({PartitionEvent::Kind::offset_gone, plan_.source, partition->plan().topic,
+                     partition->plan().partition, event.offset, event.message, partition->assignment_id()});
         break;
       }
       report(*partition, PartitionEvent::Kind::offset_gone,

@@ -211,6 +211,55 @@ TEST_F(LaneConsumerTest, AnOffsetThatIsNotThereStopsThePartitionByName) {
   EXPECT_EQ(offsets_of(lane.take(lane.assign("short", 1, 0), 10)), range(0, 10));
 }
 
+TEST_F(LaneConsumerTest, ReadsEachRecordOnceAcrossLeaderEpochs) {
+  cluster.make_topic("epochs", 1);
+  const auto add_epoch = [this] {
+    cluster.set_has_leader("epochs", true);
+    fill(cluster.config(), "epochs", 1, 10);
+  };
+  for (int epoch = 0; epoch < 4; ++epoch) add_epoch();
+  Lane lane(cluster.config(), "group");
+  const PartitionSlot slot = lane.assign("epochs", 0, 0);
+  ASSERT_TRUE(lane.until([&] { return !lane.consumer().peek(slot).timestamps_ms.empty(); }));
+  EXPECT_LE(lane.consumer().peek(slot).timestamps_ms.size(), 10u);  // the others await their validation
+  EXPECT_EQ(offsets_of(lane.take(slot, 40)), range(0, 40));
+  add_epoch();
+  EXPECT_EQ(offsets_of(lane.take(slot, 10)), range(40, 50));
+  EXPECT_THAT(lane.events, testing::IsEmpty());
+}
+
+// librdkafka knows no epoch after an assignment. The mock cannot truncate a log, so a new one is written.
+TEST_F(LaneConsumerTest, GivesNoRecordBehindATruncationAfterAReassignment) {
+  cluster.make_topic("cut", 1);
+  fill(cluster.config(), "cut", 1, 10);
+  Lane lane(cluster.config(), "group");
+  PartitionSlot slot = lane.assign("cut", 0, 0);
+  ASSERT_EQ(offsets_of(lane.take(slot, 10)), range(0, 10));
+  ASSERT_TRUE(lane.consumer().unassign({&slot, 1}));
+  cluster.delete_topic("cut");
+  cluster.make_topic("cut", 1);
+  fill(cluster.config(), "cut", 1, 4);
+  cluster.set_has_leader("cut", true);
+  fill(cluster.config(), "cut", 1, 20);
+
+  slot = lane.assign("cut", 0, 10);
+  std::array<shoal_record, 8> records;
+  std::size_t taken = 0;
+  std::optional<Offset> first_lost;
+  ASSERT_TRUE(lane.until([&] {
+    for (const ConsumerEvent& event : lane.events) {
+      if (event.kind == ConsumerEvent::Kind::offset_out_of_range) first_lost = event.offset;
+    }
+    taken = lane.consumer().take(slot, records);
+    return taken > 0 || first_lost;
+  }));
+  ASSERT_EQ(taken, 0u);
+  EXPECT_EQ(first_lost, Offset{4});
+  // An operator may seek to any offset, even behind the truncation.
+  ASSERT_TRUE(lane.consumer().unassign({&slot, 1}));
+  EXPECT_EQ(offsets_of(lane.take(lane.assign("cut", 0, 6), 18)), range(6, 24));
+}
+
 TEST_F(LaneConsumerTest, AMissingTopicIsSaidForItsPartition) {
   Lane lane(cluster.config(), "group");
   const PartitionSlot slot = lane.assign("short", 900, 0);

@@ -76,6 +76,10 @@ std::string TestCluster::make_topic(const std::string& name, std::uint32_t parti
   return unique;
 }
 
+void TestCluster::delete_topic(const std::string& name) {
+  SHOAL_ASSERT(rd_kafka_mock_topic_delete(state_->mock, name.c_str()) == 0);
+}
+
 void TestCluster::set_down() { SHOAL_ASSERT(rd_kafka_mock_broker_set_down(state_->mock, 1) == 0); }
 void TestCluster::set_up() { SHOAL_ASSERT(rd_kafka_mock_broker_set_up(state_->mock, 1) == 0); }
 

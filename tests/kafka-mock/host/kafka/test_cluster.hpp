@@ -27,10 +27,12 @@ class TestCluster {
   // A new topic of this name; a real broker gets a name that is unlikely to be taken. Gives the name.
   std::string make_topic(const std::string& name, std::uint32_t partition_count);
 
+  // Mock only.
+  void delete_topic(const std::string& name);
   // Mock only. A broker that is down refuses and closes connections.
   void set_down();
   void set_up();
-  // Mock only. Applies to the topic's first partition.
+  // Mock only. Applies to the topic's first partition, and starts a new leader epoch.
   void set_has_leader(const std::string& topic, bool has_leader);
   // Mock only. The next `count` requests of the kind are answered with the error code.
   void fail_requests(std::int16_t api_key, int error_code, int count);
