@@ -187,11 +187,10 @@ void Peer::watch(std::int64_t now_ms) {
   // ZeroMQ does not say why a handshake has failed. Until the welcome, `used_ms` is when the attempt began.
   const std::int64_t timeout_ms = shared_.options.limits.handshake_ms;
   const bool has_timed_out = now_ms - connection_->used_ms >= timeout_ms * 9 / 10;  // its timer is coarse
-  bool has_ended = false;
   std::string warning;
   while (connection_->monitor.receive(parts_, 2)) {
     const ConnectionEvent event = connection_event(parts_);
-    has_ended = true;
+    connection_->has_ended = true;
     if (event == ConnectionEvent::refused && shared_.options.security) {
       warning = fmt::format("{} rejects this node's key: on that host, run {}", link_->address(),
                             how_to_allow(shared_.options.security->own.public_key, shared_.options.self.name,
@@ -208,9 +207,10 @@ void Peer::watch(std::int64_t now_ms) {
           link_->address());
     }
   }
+  if (!connection_->has_ended) return;
   // The peer may have sent a reason before it closed the connection.
-  if (has_ended) receive_greetings(now_ms);
-  if (!has_ended || !connection_) return;
+  receive_greetings(now_ms);
+  if (!connection_) return;
   if (connection_->welcomed) {
     end(now_ms);
   } else {
@@ -245,6 +245,13 @@ void Peer::answer_challenge(const Challenge& challenge, std::int64_t now_ms) {
       KeyedHello{{options.cluster_name, options.self, session_}, options.shared_key->prove(own_end)});
 }
 
+// If the connection has ended, the check may have seen the user of a later one with the same descriptor.
+Result<void> Peer::check_keyless() const {
+  Result<void> checked = shared_.options.shared_key->check_keyless(parts_.descriptor);
+  if (!connection_->has_ended && !connection_->monitor.ready().in) return checked;
+  return error(ErrorCode::refused, "it has no key, and its connection ended before its user was checked");
+}
+
 // Ends the connection if a check of the other node has failed.
 bool Peer::accepts(const Result<void>& checked, std::int64_t now_ms) {
   if (!checked) fail(now_ms, fmt::format("{} is refused: {}", link_->address(), checked.error().message));
@@ -254,9 +261,7 @@ bool Peer::accepts(const Result<void>& checked, std::int64_t now_ms) {
 void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   const Node& node = welcome.from;
   if (connection_->welcomed) return;
-  if (const std::optional<SharedKey>& key = shared_.options.shared_key;
-      key && !connection_->is_proven && !accepts(key->check_keyless(parts_.descriptor), now_ms))
-    return;
+  if (shared_.options.shared_key && !connection_->is_proven && !accepts(check_keyless(), now_ms)) return;
   if (connection_->key) {
     const AllowedNode* allowed = shared_.allow_list.find(*connection_->key);
     if (allowed == nullptr || !allowed->covers(node.name)) {

@@ -95,6 +95,7 @@ class Peer {
     bool has_events = true;  // the monitor must be read
     std::string identity{};  // empty without a shared key
     bool is_proven = false;  // the other node has proved that it has the shared key
+    bool has_ended = false;  // the monitor has reported its end
   };
 
   bool exchange(std::int64_t now_ms);
@@ -105,6 +106,7 @@ class Peer {
   void watch(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
   void answer_challenge(const Challenge& challenge, std::int64_t now_ms);
+  Result<void> check_keyless() const;
   bool accepts(const Result<void>& checked, std::int64_t now_ms);
   void welcome(const Welcome& welcome, std::int64_t now_ms);
   void refuse_progress(std::int64_t now_ms);

@@ -77,10 +77,11 @@ void Receiver::close() {
 bool Receiver::serve(std::int64_t now_ms) {
   if (now_ms >= wakeup_ms() && !backlog_.is_behind()) acknowledge(now_ms);
   if (std::exchange(has_events_, false)) watch(now_ms);
+  ended_.find_closed([this](int descriptor) { return listener_.has_connection(descriptor); });
   for (std::size_t i = 0; i < frames_at_once; ++i) {
     if (!listener_.receive(parts_, listener_parts)) {
       backlog_.drained();
-      disconnected_.clear();
+      ended_.drained();
       return false;
     }
     bound_backlog(now_ms);
@@ -100,7 +101,8 @@ void Receiver::watch(std::int64_t now_ms) {
   if (authenticator_) answer_questions(now_ms);
   Parts event;
   while (monitor_.receive(event, listener_parts)) {
-    if (const auto descriptor = disconnected_descriptor(event)) disconnected_.insert(*descriptor);
+    if (const auto descriptor = disconnected_descriptor(event)) ended_.ended(*descriptor);
+    if (const auto descriptor = accepted_descriptor(event)) ended_.accepted(*descriptor);
     if (connection_event(event) == ConnectionEvent::handshake_failed) {
       tally_.event(Tally::Event::handshake_failed);
     }
@@ -109,7 +111,9 @@ void Receiver::watch(std::int64_t now_ms) {
 
 std::int64_t Receiver::wakeup_ms() const {
   const auto has_taken = [&](Channel channel) { return inboxes_[index_of(channel)].has_taken(); };
-  return std::ranges::any_of(reliable_channels, has_taken) ? next_acknowledgement_ms_ : never_ms;
+  // Nothing signals that a descriptor has been closed.
+  const bool is_due = ended_.awaits_close() || std::ranges::any_of(reliable_channels, has_taken);
+  return is_due ? next_acknowledgement_ms_ : never_ms;
 }
 
 // A lost acknowledgement is replaced by the next one, or by the reply to an ack request or a hello.
@@ -189,7 +193,7 @@ Result<void> Receiver::check_shared_key(const KeyedHello* keyed, std::int64_t no
   Result<void> checked = shared_key_->check_keyless(parts_.descriptor);
   // If the hello's connection has ended, the check may have seen the user of a later one.
   watch(now_ms);
-  if (!disconnected_.contains(parts_.descriptor)) return checked;
+  if (!ended_.contains(parts_.descriptor)) return checked;
   return error(ErrorCode::refused, "its connection may have ended before its user was checked: reconnect");
 }
 

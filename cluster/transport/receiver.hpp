@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,6 +16,7 @@
 #include "cluster/transport/allow_list.hpp"
 #include "cluster/transport/backlog.hpp"
 #include "cluster/transport/counters.hpp"
+#include "cluster/transport/ended_connections.hpp"
 #include "cluster/transport/inbox.hpp"
 #include "cluster/transport/life_signs.hpp"
 #include "cluster/transport/options.hpp"
@@ -93,8 +93,7 @@ class Receiver {
   Admission admission_;
   ReceivingSessions sessions_;
   Backlog backlog_;
-  // The descriptors of ended connections whose frames may still be queued. The numbers may be in use again.
-  std::set<int> disconnected_;
+  EndedConnections ended_;
   std::vector<ReceivingSessions::Session> due_;  // a reused buffer
   std::int64_t next_acknowledgement_ms_ = 0;
   bool has_events_ = true;

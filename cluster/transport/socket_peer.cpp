@@ -104,7 +104,9 @@ Descriptor open_socket_queries() {
 }
 
 std::optional<std::uint32_t> peer_user(int socket, const Descriptor& queries) {
-  return socket_owner(remote_end(socket), local_end(socket), queries);
+  const std::optional<std::uint32_t> uid = socket_owner(remote_end(socket), local_end(socket), queries);
+  // A reset frees the other end's port, so the query may have found another user's connection.
+  return remote_end(socket) ? uid : std::nullopt;
 }
 
 bool are_users_reported(int socket) {

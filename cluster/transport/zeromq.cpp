@@ -33,7 +33,7 @@ constexpr int keepalive_interval_s = 10;
 constexpr int keepalive_probes = 3;
 constexpr int send_buffer_bytes = 256 * 1024;
 
-constexpr int monitored_events = ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
+constexpr int monitored_events = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
                                  ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |
                                  ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
 
@@ -77,6 +77,15 @@ bool is_accepted_on(int descriptor, const std::string& endpoint) {
   sockaddr_in internet{};  // both families store the port at the same offset
   std::memcpy(&internet, &local, sizeof internet);
   return endpoint.ends_with(":" + std::to_string(ntohs(internet.sin_port)));
+}
+
+std::optional<int> descriptor_of_event(const Parts& message, std::uint16_t wanted) {
+  std::uint16_t event = 0;
+  std::int32_t descriptor = 0;
+  SHOAL_ASSERT(!message.parts.empty() && message.parts[0].size() >= sizeof event + sizeof descriptor);
+  std::memcpy(&event, message.parts[0].data(), sizeof event);
+  std::memcpy(&descriptor, message.parts[0].data() + sizeof event, sizeof descriptor);
+  return event == wanted ? std::optional(descriptor) : std::nullopt;
 }
 
 }  // namespace
@@ -179,6 +188,10 @@ bool Socket::receive(Parts& message, std::size_t parts_max) {
   return true;
 }
 
+bool Socket::has_connection(int descriptor) const {
+  return is_accepted_on(descriptor, implementation_->socket_.get(zmq::sockopt::last_endpoint));
+}
+
 // ZeroMQ has no API for this. Its I/O thread may close the descriptor at any time, so the decisive check is
 // made on a duplicate. The first check protects unrelated files, because closing a duplicate would release
 // their locks.
@@ -221,12 +234,11 @@ ConnectionEvent connection_event(const Parts& message) {
 }
 
 std::optional<int> disconnected_descriptor(const Parts& message) {
-  std::uint16_t event = 0;
-  std::int32_t descriptor = 0;
-  SHOAL_ASSERT(!message.parts.empty() && message.parts[0].size() >= sizeof event + sizeof descriptor);
-  std::memcpy(&event, message.parts[0].data(), sizeof event);
-  std::memcpy(&descriptor, message.parts[0].data() + sizeof event, sizeof descriptor);
-  return event == ZMQ_EVENT_DISCONNECTED ? std::optional(descriptor) : std::nullopt;
+  return descriptor_of_event(message, ZMQ_EVENT_DISCONNECTED);
+}
+
+std::optional<int> accepted_descriptor(const Parts& message) {
+  return descriptor_of_event(message, ZMQ_EVENT_ACCEPTED);
 }
 
 struct ZeroMq::Context {

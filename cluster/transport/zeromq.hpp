@@ -69,6 +69,8 @@ class Socket {
   bool send(std::span<const std::string_view> pieces, More more = More::no);
   // Returns false if no message is available.
   bool receive(Parts& message, std::size_t parts_max);
+  // Whether the descriptor is that of a connection that was accepted on the bound endpoint.
+  bool has_connection(int descriptor) const;
   // Closes a connection that was accepted on the bound endpoint. If that connection has already ended, its
   // descriptor may belong to a later connection, which is then closed instead. A descriptor that belongs to
   // anything else is left alone.
@@ -87,6 +89,8 @@ ConnectionEvent connection_event(const Parts& message);
 // Returns the descriptor if a monitor's message reports a disconnection. ZeroMQ sends that message before it
 // closes the descriptor.
 std::optional<int> disconnected_descriptor(const Parts& message);
+// Returns the descriptor if a listener's monitor reports a new connection.
+std::optional<int> accepted_descriptor(const Parts& message);
 
 class ZeroMq {
  public:

@@ -1,8 +1,10 @@
 // Goal: nodes with a shared key talk only to each other, and to a keyless node of their user until the key is
 // required. Method: real transports on loopback, with the same key, another one, or none.
+#include <fcntl.h>
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <optional>
 #include <string>
 
 #include "cluster/transport/socket_peer.hpp"
@@ -92,6 +94,42 @@ TEST_F(SharedKeyTest, AKeylessHelloIsRefusedIfItsConnectionEndsBeforeTheCheck) {
   is_held.notify_all();
   EXPECT_TRUE(b.wait_for_warning("'gone' at 127.0.0.1:1 is refused: its connection may have ended"));
   EXPECT_TRUE(b.wait_for_text("in"));
+}
+
+// Returns the descriptor of this process's connection to the address, or -1.
+int connection_to(const std::string& address) {
+  for (int descriptor = 0; descriptor < 1024; ++descriptor) {
+    const auto remote = remote_end(descriptor);
+    if (remote && remote->text() == address) return descriptor;
+  }
+  return -1;
+}
+
+TEST_F(SharedKeyTest, AKeylessWelcomeIsRefusedIfItsDescriptorIsReusedBeforeTheCheck) {
+  std::atomic<bool> is_checking{false};
+  std::atomic<bool> is_held{true};
+  Options options = keyed("b", 2, secret_);
+  options.shared_key->is_required = [&] {
+    is_checking = true;
+    is_held.wait(true);
+    return false;
+  };
+  TestNode b(options);
+  TestNode own(node_options("own", 4));
+  EXPECT_TRUE(own.send_and_wait(a_, "in"));
+  std::optional<TestNode> gone(std::in_place, node_options("gone", 3));
+  const std::string address = gone->address();
+  EXPECT_TRUE(b.send(address, "out"));
+  EXPECT_TRUE(a_.wait([&] { return is_checking.load(); }));
+  const int descriptor = connection_to(address);
+  gone.reset();
+  EXPECT_TRUE(a_.wait([&] { return ::fcntl(descriptor, F_GETFD) < 0; }));
+  const Descriptor reused(::fcntl(connection_to(a_.address()), F_DUPFD_CLOEXEC, descriptor));
+  EXPECT_EQ(reused.number(), descriptor);
+  is_held = false;
+  is_held.notify_all();
+  EXPECT_TRUE(b.wait_for_warning(address + " is refused: it has no key, and its connection ended"));
+  EXPECT_EQ(b.transport().counters().connections_made, 0U);
 }
 
 TEST_F(SharedKeyTest, AProofHoldsOnlyOnItsOwnConnection) {
