@@ -9,6 +9,8 @@ class Asker:
     def number(self, ctx: shoal.Context, reply: int | shoal.AskError) -> None: ...
     def text(self, ctx: shoal.Context, reply: str) -> None: ...
     def labelled(self, ctx: shoal.Context, reply: int, label: str) -> None: ...
+    def left_join(self, ctx: shoal.Context, rules: Rules, limit: int | None) -> None: ...
+    def inner_join(self, ctx: shoal.Context, rules: Rules, limit: int) -> None: ...
 
 
 def mistakes(card: Card, asker: Asker, ctx: shoal.Context[Rules]) -> None:
@@ -29,6 +31,13 @@ def mistakes(card: Card, asker: Asker, ctx: shoal.Context[Rules]) -> None:
     ctx.ask(CardHolder.get, "c", then=asker.labelled)  # type: ignore
     ctx.ask("other.get", "c", 1.5, then=asker.text)
     ctx.remind(asker.text, data=1)  # type: ignore
+
+    join = shoal.ForeignKeyJoin(Rules, int, to="limit", key=lambda rules: rules.burst)
+    shoal.ForeignKeyJoin(Rules, int, to="limit", key=lambda rules: rules.bursts)  # type: ignore[attr-defined]
+    join.put(1)  # type: ignore[arg-type]
+    join.joined(Asker.left_join)
+    join.joined(Asker.inner_join)  # type: ignore[arg-type]
+    shoal.Referenced(int).put("1")  # type: ignore[arg-type]
 
     shoal.Deque(Rules, older=[shoal.Version(1, int, migrate=Rules, revert=lambda new: new.burst)])
     shoal.Deque(Rules, older=[shoal.Version(1, int, migrate=lambda old: old)])  # type: ignore

@@ -58,6 +58,8 @@ class Context {
 
   // The entity's id. In the turn of a Kafka record, this is the record's key, unless the entity is a worker.
   std::string_view id() const { return detail::to_view(turn_.entity_id); }
+  // The name of the entity's type. `{type_name(), id()}` is the entity's own address.
+  std::string_view type_name() const { return type_.name; }
   // The number of the entity's shard, from 0 to `shards()` - 1. For a worker, this is also its id.
   std::uint32_t shard() const { return turn_.shard; }
   // The number of shards of the entity's type, which for workers is the number of workers.

@@ -9,8 +9,10 @@ from msgspec import field
 from ._context import Context, Record
 from ._entity import Entity, flow, handler, on_alarm, on_reminder, on_reply, on_start
 from ._errors import AskError, DecodeError, EffectError, Retry
+from ._foreign_key_join import ForeignKeyJoin
 from ._hooks import on_load, on_unload
 from ._join import Join
+from ._referenced import Referenced
 from ._rows import Deque, Map
 from ._versions import Version
 from ._windows import Window, Windows
@@ -22,9 +24,11 @@ __all__ = [
     "Deque",
     "EffectError",
     "Entity",
+    "ForeignKeyJoin",
     "Join",
     "Map",
     "Record",
+    "Referenced",
     "Retry",
     "Version",
     "Window",

@@ -144,10 +144,13 @@ class Collection:
             stored = self._codec.to_row(encoded := self._codec.checked(value), unknown)
         except (*DECODE_ERRORS, TypeError, OverflowError) as error:
             raise TypeError(f"{self._label(key)} cannot be stored: {error}") from error.__cause__
+        self._store_encoded(turn, key, stored)
+        return encoded
+
+    def _store_encoded(self, turn: Turn, key: bytes, stored: bytes) -> None:
         if status := turn._row_put(key, stored):
             reason = "its key exceeds 1,024 bytes, or the turn exceeds journal.turn_size_max"
             raise refused(status, f"write {self._label(key)}", too_large=reason)
-        return encoded
 
     def _erase(self, key: bytes) -> bool:
         rows = current_rows()

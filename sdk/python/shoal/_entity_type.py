@@ -15,6 +15,7 @@ from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_i
 from ._collection import Collection, TurnRows
 from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
+from ._join_side import JoinSide
 from ._method import Method, Parameter
 from ._operator import Operator, report_inputs
 from ._row_keys import decode_parts
@@ -82,8 +83,9 @@ class EntityType:
             self.codec.checked(cls())
         except (*DECODE_ERRORS, TypeError) as error:
             raise _unloadable(f"the defaults of {cls.__name__}", error) from None
-        handlers = [*marked(cls, "handler").values()] or [_wake]  # the ABI demands a message
         collections = [one for one in members(cls).values() if isinstance(one, Collection)]
+        handlers = [*marked(cls, "handler").values()] or [_wake]  # the ABI demands a message
+        handlers += [one._handler(cls) for one in collections if isinstance(one, JoinSide)]
         for names in ([one._message for one in handlers], [one._name for one in collections]):
             for name in names:
                 if names.count(name) > 1 or not NAME.fullmatch(name):
@@ -143,7 +145,7 @@ class EntityType:
     def context_class(self, base: type, config: bytes) -> type:
         settings = decode_settings(config, self.cls.__settings__, f"types.{self.name}.config")
         body = {"__slots__": (), "settings": settings, "_continuations": self.continuations}
-        return type("Context", (base,), body)
+        return type("Context", (base,), body | {"_type_name": self.name})
 
     def initial_state(self) -> bytes:
         return encode_exactly(self.cls())

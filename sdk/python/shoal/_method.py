@@ -39,6 +39,7 @@ SIGNATURES = {
     "changed": (["window", "value"], 2),
     "replaced": (["window"], 1),
     "matched": (["left", "right"], 2),
+    "joined": (["left", "right"], 2),
     "only_left": (["item"], 1),
     "only_right": (["item"], 1),
 }

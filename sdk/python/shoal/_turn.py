@@ -19,6 +19,9 @@ class Turn(ABC):
 
     __slots__ = ()
 
+    # The name of the entity's type, which has its own subclass.
+    _type_name: str
+
     @abstractmethod
     def _times(self) -> tuple[int, int, int]:
         """Return the clock in microseconds, and the event time and watermark in ms, or -1 for none."""

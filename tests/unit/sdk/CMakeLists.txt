@@ -23,6 +23,8 @@ shoal_test(sdk_rows_test LABEL unit SOURCES rows_test.cpp row_keys_test.cpp allo
 shoal_test(sdk_operator_test LABEL unit SOURCES operator_test.cpp operator_oracle_test.cpp
            late_input_test.cpp window_change_test.cpp allocations.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
+shoal_test(sdk_foreign_key_join_test LABEL unit SOURCES foreign_key_join_test.cpp
+           LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_stored_formats_test LABEL unit SOURCES stored_formats_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
 target_compile_definitions(sdk_stored_formats_test PRIVATE
