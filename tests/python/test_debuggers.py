@@ -1,5 +1,5 @@
-"""Goal: pdb and debugpy can stop a turn under `shoal dev module` for longer than its timeout.
-Method: a pseudo-terminal, and a client of the Debug Adapter Protocol."""
+"""Goal: pdb and debugpy can stop a turn under `shoal dev module` for longer than its timeout, and debugpy
+admits no other user. Method: a pseudo-terminal, and a client of the Debug Adapter Protocol."""
 
 import concurrent.futures
 import itertools
@@ -10,6 +10,7 @@ import pty
 import select
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -18,6 +19,10 @@ import urllib.request
 import environment
 from broker import free_ports
 from shoal_host import SHOAL
+
+sys.path.insert(0, str(environment.ROOT / "tests/process/security"))
+
+from other_users import NOBODY, call_as, needs_root
 
 environment.activate("debugpy==1.8.23")
 
@@ -103,6 +108,13 @@ class Debuggers(unittest.TestCase):
         self.assertEqual("777777", call("evaluate", expression=OUTLAST_TIMEOUT, frameId=frame)["result"])
         call("continue", threadId=thread)
         self.assertEqual(7, reply.result(120))
+
+    @needs_root
+    def test_debugpy_admits_no_other_user(self):
+        port = free_ports(1)[0]
+        self.start("--debugpy", str(port))
+        self.assertEqual("closed", call_as(NOBODY, port, b""))
+        self.assertEqual("answered", call_as(0, port, b""))  # the adapter speaks first
 
 
 if __name__ == "__main__":

@@ -67,9 +67,12 @@ def start() -> None:
     """Call this before a generation is imported. Raises ImportError if debugpy is wanted but missing."""
     global _debugpy
     if _is_dev_host and _debugpy is None and (port := os.environ.get("PYSHOAL_DEV_DEBUGPY")):
+        from . import _debug_port
+
         os.environ.setdefault("PYDEVD_DISABLE_FILE_VALIDATION", "1")
         debugpy = importlib.import_module("debugpy")
-        debugpy.listen(("127.0.0.1", int(port)))  # also takes over `breakpoint`
+        build_directory = os.path.dirname(os.environ["PYSHOAL_DEV_SOURCES"])
+        _debug_port.listen(debugpy, int(port), build_directory)  # also takes over `breakpoint`
         _debugpy = debugpy
 
 

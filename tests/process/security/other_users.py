@@ -30,6 +30,17 @@ while True:
 """
 
 
+# Sends the bytes of its second argument to the port in its first, and prints whether anything comes back.
+CALLER = """
+import contextlib, socket, sys
+link, reply = socket.create_connection(("127.0.0.1", int(sys.argv[1]))), b""
+with contextlib.suppress(ConnectionError):
+    link.sendall(bytes.fromhex(sys.argv[2]))
+    reply = link.recv(1)
+print("answered" if reply else "closed", end="")
+"""
+
+
 def become(uid):
     """For a child process. The change of user clears the signal that ends the child with its parent."""
     os.setgroups([])
@@ -43,6 +54,11 @@ def run_as(uid, *words, **variables):
     options = {"env": variables, "cwd": "/", "capture_output": True, "text": True, "timeout": 120}
     done = subprocess.run(words, preexec_fn=lambda: become(uid), check=False, **options)
     return done.returncode, done.stdout + done.stderr
+
+
+def call_as(uid, port, request):
+    """Returns "answered" or "closed", unless the caller fails."""
+    return run_as(uid, sys.executable, "-c", CALLER, str(port), request.hex())[1]
 
 
 def skip_unless_others_can_run(*words):
