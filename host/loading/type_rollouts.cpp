@@ -122,7 +122,8 @@ Result<void> TypeRollouts::admit(const modules::Registry::Types& types, const co
                    type->name, open->pool ? "no longer block" : "may block now");
     }
     purposes_[type->name] = {type, config.revision, durability_of(config, type->name)};
-    if (config.revision > config_->revision) continue;
+    // A former generation may never run again, and must not recreate the deleted log of a dropped type.
+    if (config.revision != config_->revision) continue;
     if (open || has_source(*config_, type->name) || is_admitted_late(*type) || is_unused(config, *type))
       continue;
     // While the journal is unavailable, `open` keeps trying.

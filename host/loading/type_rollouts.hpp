@@ -48,7 +48,7 @@ class TypeRollouts {
   explicit TypeRollouts(Options options) : options_(std::move(options)) {}
 
   // Validates the types of a generation before any of these types runs. `config` is that of the generation's
-  // revision. The journal is consulted only if this host has reached that revision.
+  // revision. The journal is consulted only if this host runs that revision.
   Result<void> admit(const modules::Registry::Types& types, const config::Config& config);
   // Sets the module's rollouts, and closes the module's types that are not listed.
   // `deployment` is the number of the deployment::Deployment that the rollouts implement.

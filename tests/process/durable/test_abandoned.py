@@ -123,6 +123,19 @@ class Abandoned(unittest.TestCase):
         former_code.says("a module still provides type register")
         self.run_once(renamed, "registry", 3)
 
+    def test_the_fallback_of_a_hot_load_recreates_no_deleted_log(self):
+        host = self.enterContext(Host(self.journal_tables(), accept_modules=True)).start_ready()
+        tables = {"modules": [{"path": DURABLE_MODULE}], "types.register": DURABLE}
+        host.apply(tables)
+        renamed = tables | {"modules": [{"path": self.renamed}], "types.registry": DURABLE}
+        host.apply(renamed, "--allow", "drop-type", "--allow", "reset")
+        self.assertEqual(0, host.stop())
+        self.delete(host, 0, "deleted", "register", "--yes")
+        self.add(host.start_ready(), "registry", 1)
+        host.wait(lambda: host.log(1_000).count("is loaded as generation 2") == 2, "the fallback is loaded")
+        self.assertEqual(0, host.stop())
+        self.delete(host, 1, "has no log register", "register")
+
     def test_a_cluster_refuses_and_renames_likewise(self):
         def stop(cluster):
             self.assertEqual([0, 0], [host.stop() for host in reversed(cluster.hosts)])
