@@ -196,28 +196,18 @@ Result<void> TopicClient::create_topic(const journal::NewKafkaTopic& wanted, mil
                                           : broker_error(code, what, detail, "Create");
 }
 
-Result<std::optional<milliseconds>> TopicClient::retention(const std::string& topic, milliseconds timeout) {
-  auto described = journal::describe_topic(state_->client.get(), topic, Deadline(timeout));
-  if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
-  auto& settings = described.value().all;
-  const std::int64_t retention_ms = parse_number<std::int64_t>(settings["retention.ms"]).value_or(-1);
-  const bool deletes = retention_ms >= 0 && settings["cleanup.policy"] != "compact";
-  return deletes ? std::optional(milliseconds(retention_ms)) : std::nullopt;
-}
-
-Result<std::optional<milliseconds>> TopicClient::timestamp_age_max(const std::string& topic,
-                                                                   milliseconds timeout) {
+Result<Retention> TopicClient::retention(const std::string& topic, milliseconds timeout) {
   const Deadline deadline(timeout);
-  if (!journal::find_controller(state_->client.get(), deadline) && !deadline.passed())
-    return std::optional<milliseconds>();
+  if (!journal::find_controller(state_->client.get(), deadline) && !deadline.passed()) return Retention{};
   auto described = journal::describe_topic(state_->client.get(), topic, deadline);
   if (!described) return state_->failure(described.error().code, fmt::format("topic {}", topic));
   auto& settings = described.value().all;
-  if (settings["cleanup.policy"] == "compact" || settings["message.timestamp.type"] == "LogAppendTime")
-    return std::optional<milliseconds>();
+  Retention found{.replaces_timestamps = settings["message.timestamp.type"] == "LogAppendTime"};
+  if (settings["cleanup.policy"] == "compact") return found;
   const auto retention_ms = parse_number<std::int64_t>(settings["retention.ms"]);
   if (!retention_ms) return error(ErrorCode::failed, "topic {}: the broker reports no retention.ms", topic);
-  return *retention_ms >= 0 ? std::optional(milliseconds(*retention_ms)) : std::nullopt;
+  if (*retention_ms >= 0) found.age_max = milliseconds(*retention_ms);
+  return found;
 }
 
 // A handle that finds no group coordinator retries only after a second. If no group has ever committed, the

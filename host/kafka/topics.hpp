@@ -53,6 +53,12 @@ struct Watermarks {
   Offset high;  // the offset of the next record
 };
 
+// When a topic deletes its records.
+struct Retention {
+  std::optional<std::chrono::milliseconds> age_max{};  // nullopt if it deletes none by age
+  bool replaces_timestamps = false;                    // a record's age then counts from its arrival
+};
+
 // A client for blocking requests, each with a timeout. It joins no group, fetches no records, and never
 // creates a topic implicitly. The host owns the client, and only one thread may call it at a time.
 // A request for offsets waits for the partitions' leaders, and fails as a whole if one partition fails.
@@ -75,14 +81,8 @@ class TopicClient {
   // Lets brokers with auto.create.topics.enable create the topic with their defaults, and does not wait.
   Result<void> request_auto_creation(const std::string& topic, std::chrono::milliseconds timeout);
 
-  // Returns the topic's retention.ms, or nullopt if it deletes no records by age.
-  Result<std::optional<std::chrono::milliseconds>> retention(const std::string& topic,
-                                                             std::chrono::milliseconds timeout);
-
-  // Returns how old a record's timestamp can be before the topic deletes the record. The result is nullopt if
-  // the topic deletes nothing by age, or replaces the timestamps. The mock cluster deletes only by size.
-  Result<std::optional<std::chrono::milliseconds>> timestamp_age_max(const std::string& topic,
-                                                                     std::chrono::milliseconds timeout);
+  // The mock cluster deletes only by size.
+  Result<Retention> retention(const std::string& topic, std::chrono::milliseconds timeout);
 
   // All topics that this client may see, with their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);

@@ -49,13 +49,13 @@ bool differs(const Document& before, const Document& after, Document::Kind kind,
 
 void check_retention(kafka::TopicClient& client, const config::Sink& sink,
                      std::vector<std::string>& problems) {
-  const auto age_max = client.timestamp_age_max(sink.topic, topic_timeout);
-  if (age_max || age_max.error().code == ErrorCode::unreachable) return;
+  const auto retention = client.retention(sink.topic, topic_timeout);
+  if (retention || retention.error().code == ErrorCode::unreachable) return;
   problems.push_back(fmt::format(
       R"(sink '{}' cannot tell whether its topic's retention would delete the outputs of old records )"
       R"(({}): allow DescribeConfigs on the topic, or give the sink timestamp = "event" for the )"
       R"(event's time or timestamp = "now" for the present)",
-      sink.name, age_max.error().message));
+      sink.name, retention.error().message));
 }
 
 // Whether `next` is the first to name the type, or to make it durable.

@@ -35,9 +35,10 @@ Result<void> RetentionWatch::poll(std::chrono::steady_clock::time_point now) {
 
 Result<void> RetentionWatch::read(const std::string& topic, engine::TopicRetention& known) const {
   SHOAL_TRY(count, ctx_.topics->partition_count(topic, request_timeout));
-  const auto found = ctx_.topics->timestamp_age_max(topic, request_timeout);
+  const auto found = ctx_.topics->retention(topic, request_timeout);
   if (!found && found.error().code == ErrorCode::unreachable) return found.error();
-  const auto retention = found ? found.value() : std::optional(engine::TopicRetention::assumed);
+  const auto settings = found ? found.value() : kafka::Retention{engine::TopicRetention::assumed};
+  const auto retention = settings.replaces_timestamps ? std::nullopt : settings.age_max;
   known.set(retention, count);
   if (!retention) return success();
   // A record counts as recent if it outlives the next reading.

@@ -52,7 +52,7 @@ Result<void> LetterTopics::scan(std::span<const kafka::ScanStart> starts,
 Result<std::optional<std::chrono::milliseconds>> LetterTopics::retention(const std::string& topic) {
   SHOAL_TRY(count, partition_count(topic));
   if (count > 0) {
-    if (auto found = client_->retention(topic, letter_kafka_timeout)) return found;
+    if (const auto found = client_->retention(topic, letter_kafka_timeout)) return found.value().age_max;
   }
   return std::optional<std::chrono::milliseconds>(std::chrono::days(7));
 }
