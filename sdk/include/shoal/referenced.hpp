@@ -1,7 +1,6 @@
 #pragma once
 // Referenced is the right side of a foreign-key join (shoal/foreign_key_join.hpp): a value that is sent to
-// each entity whose foreign key is this entity's id. A type has at most one, which serves any number of
-// joins.
+// each entity whose foreign key is this entity's id. A type has at most one, for any number of joins.
 //
 //   struct Customer {
 //     shoal::Referenced<Profile> profile{"profile"};

@@ -1,6 +1,6 @@
 #pragma once
 // The messages and rows of a foreign-key join (shoal/foreign_key_join.hpp), and the base of its two sides.
-// sdk/ABI.md specifies these formats, which the Python SDK shares.
+// The Python SDK has the same formats, so either language can take over a side.
 //
 // The result does not depend on the order of the messages, because a replayed dead letter arrives out of
 // order. A random token identifies each subscription, and a version each value of the referenced entity.
