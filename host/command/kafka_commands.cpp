@@ -17,6 +17,7 @@
 #include "host/config/secret_files.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/features/backup/stored_application.hpp"
+#include "host/http/local_users.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
 #include "host/process/exit_code.hpp"
@@ -146,6 +147,25 @@ void add_kafka_commands(const Command& root) {
   });
 }
 
+// Admits the same users as the management port.
+Exit run_private_kafka(kafka::MockClusterOptions options) {
+  const management::LocalUsers users(std::nullopt);
+  if (!users.admits(users.own_user())) {
+    return error(ErrorCode::failed,
+                 "this system does not report who owns a socket, so the mock Kafka cannot keep other local "
+                 "users out: to admit them all, add --any-user");
+  }
+  bool has_refused = false;
+  options.admits = [&](int socket) {
+    const std::optional<std::uint32_t> uid = users.user_of(socket);
+    if (users.admits(uid)) return true;
+    if (uid && !std::exchange(has_refused, true))
+      report(fmt::format("warning: refused a client of user {}: to admit other users, add --any-user", *uid));
+    return false;
+  };
+  return kafka::run_mock_cluster(options);
+}
+
 void add_dev_kafka(const Command& dev) {
   const Command command = dev.add("kafka", "Run a mock Kafka cluster until SIGTERM or SIGINT");
   auto& options = command.state<kafka::MockClusterOptions>();
@@ -159,10 +179,14 @@ void add_dev_kafka(const Command& dev) {
       .form("NAME:PARTITIONS...");
   command.option("--bootstrap-file", options.bootstrap_file,
                  "Write the broker's HOST:PORT to this file while it runs");
+  auto& admits_any_user = command.state<bool>();
+  command.flag("--any-user", admits_any_user, "Admit all local users, not only you and root");
   command.footer(
       "An in-memory mock for demos and tests. It retains about 5 MiB per partition and silently drops older\n"
       "records. All data is lost when it stops.");
-  command.action([&] { return kafka::run_mock_cluster(options); });
+  command.action([&]() -> Exit {
+    return admits_any_user ? Exit(kafka::run_mock_cluster(options)) : run_private_kafka(options);
+  });
 }
 
 void add_feed_commands(const Command& root) {

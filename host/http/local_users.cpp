@@ -1,7 +1,9 @@
 #include "host/http/local_users.hpp"
 
 #include <grp.h>
+#include <netinet/in.h>
 #include <pwd.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -48,6 +50,20 @@ std::optional<std::uint32_t> LocalUsers::user_of(int socket) const {
   const std::lock_guard lock(mutex_);
   const std::optional<std::uint32_t> uid = transport::peer_user(socket, queries_);
   return uid && transport::is_ambiguous_user(*uid) ? std::nullopt : uid;
+}
+
+// A TCP socket that connects to its own address is its own peer.
+std::optional<std::uint32_t> LocalUsers::own_user() const {
+  const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_in loopback{};
+  loopback.sin_family = AF_INET;
+  loopback.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  auto* address = reinterpret_cast<sockaddr*>(&loopback);
+  socklen_t size = sizeof loopback;
+  const bool is_connected = ::bind(socket.number(), address, size) == 0 &&
+                            ::getsockname(socket.number(), address, &size) == 0 &&
+                            ::connect(socket.number(), address, size) == 0;
+  return is_connected ? user_of(socket.number()) : std::nullopt;
 }
 
 bool LocalUsers::admits(std::optional<std::uint32_t> uid) const {

@@ -21,6 +21,8 @@ class LocalUsers {
 
   // Returns the owner of the other end of an accepted socket, or nullopt if it is unknown.
   std::optional<std::uint32_t> user_of(int socket) const;
+  // Returns what `user_of` reports for a client in this process.
+  std::optional<std::uint32_t> own_user() const;
   // Membership is looked up in the system's user database, which may block.
   bool admits(std::optional<std::uint32_t> uid) const;
 

@@ -59,4 +59,4 @@ mkdir -p "$work"
 [ -e "$root" ] || make_root
 build
 for test in "${tests[@]}"; do emulate "$work/dev/$test" --gtest_brief=1; done
-emulate "$work/dev/shoal" demo --records 2000 --rate 100
+emulate "$work/dev/shoal" demo --records 2000 --rate 100 --any-user

@@ -111,8 +111,10 @@ Result<void> DemoCluster::start() {
 
 Result<void> DemoCluster::start_kafka() {
   const std::filesystem::path file = directory_ / "bootstrap";
-  SHOAL_TRYV(supervisor_.start(kafka_process, {"dev", "kafka", "--bootstrap-file", file.string(), "--topic",
-                                               "flights:8", "alerts:8", "flights.dead-letters:8"}));
+  std::vector<std::string> words{"dev",     "kafka",     "--bootstrap-file", file.string(),
+                                 "--topic", "flights:8", "alerts:8",         "flights.dead-letters:8"};
+  if (options_.admits_any_user) words.emplace_back("--any-user");
+  SHOAL_TRYV(supervisor_.start(kafka_process, std::move(words)));
   runs_kafka_ = true;
   SHOAL_TRYV(await(kafka_process, [&]() -> Result<void> {
     const Result<std::string> line = read_file(file, config::document_bytes_max);

@@ -27,6 +27,7 @@ struct DemoOptions {
   std::optional<std::uint64_t> records;  // empty for an endless feed
   double rate_per_second = 3'000;
   std::vector<std::string> sets;  // passed to each host with --set
+  bool admits_any_user = false;   // to the embedded Kafka
 };
 
 struct DemoHost {

@@ -99,6 +99,7 @@ void add_demo_command(const Command& root) {
       .form("N");
   command.option("--set", options.sets, "Set a key of each host's configuration; repeatable")
       .form("KEY=VALUE");
+  command.flag("--any-user", options.admits_any_user, "Admit all local users to the embedded Kafka");
   command.footer(
       "On a terminal the demo runs until Ctrl+C: k kills a host, j lets one join, u upgrades the module,\n"
       "and a applies a second pipeline. Without a terminal, or with --kafka or --records, a script takes\n"

@@ -19,3 +19,4 @@ shoal_library(shoal_feed
     mock_cluster.cpp
   LINKS shoal_csv shoal_kafka shoal_process)
 target_link_libraries(shoal_feed PRIVATE shoal_rdkafka spdlog::spdlog)
+target_link_options(shoal_feed INTERFACE LINKER:--export-dynamic-symbol=accept)

@@ -4,6 +4,11 @@
 // This header must be included after rdkafka.h.
 #include <librdkafka/rdkafka_mock.h>
 
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cerrno>
 #include <cstdio>
 #include <memory>
 #include <system_error>
@@ -18,6 +23,9 @@ namespace {
 
 constexpr int broker_count = 1;
 constexpr int replication_factor = 1;
+
+// The options of the running cluster, for `accept`.
+std::atomic<const MockClusterOptions*> running_options{nullptr};
 
 using MockClusterHandle =
     std::unique_ptr<rd_kafka_mock_cluster_t, HandleDeleter<rd_kafka_mock_cluster_destroy>>;
@@ -90,7 +98,9 @@ Result<void> serve(const MockClusterOptions& options) {
 }  // namespace
 
 int run_mock_cluster(const MockClusterOptions& options) {
+  running_options = &options;
   const auto served = serve(options);
+  running_options = nullptr;
   if (served) {
     return 0;
   }
@@ -99,3 +109,14 @@ int run_mock_cluster(const MockClusterOptions& options) {
 }
 
 }  // namespace shoal::kafka
+
+// The mock has no authentication and no hook for new connections, and a proxy would leave its own port open.
+// The program therefore replaces this function of the C library, which librdkafka calls only in the mock.
+extern "C" [[gnu::visibility("default")]] int accept(int listener, sockaddr* address, socklen_t* size) {
+  const int socket = ::accept4(listener, address, size, 0);
+  const shoal::kafka::MockClusterOptions* options = shoal::kafka::running_options;
+  if (socket < 0 || options == nullptr || !options->admits || options->admits(socket)) return socket;
+  ::close(socket);
+  errno = ECONNABORTED;
+  return -1;
+}

@@ -31,6 +31,7 @@ from other_users import (  # noqa: E402
     NOBODY,
     OWNER,
     become,
+    call_as,
     forwarder,
     needs_root,
     run_as,
@@ -42,6 +43,7 @@ TALLY = os.path.join(os.environ["SHOAL_TEST_MODULES"], "tally.so")
 ADD = ("ask", "tally", "ada", "add", '{"by": 4711}')
 SHOW = ("entity", "show", "tally", "ada")
 REFUSAL = "admits only the host's user, root and the group node.management_group"
+API_VERSIONS = struct.pack("!ihhih", 10, 18, 0, 1, -1)  # a request of Kafka's protocol
 SOCKET_CALLS = {"x86_64": 41, "aarch64": 198}
 
 
@@ -55,6 +57,18 @@ def get(port, path, token=None):
 
 def token_file_in(refusal):
     return re.search(r"use the token in (\S+\.token)", refusal)[1]
+
+
+@contextlib.contextmanager
+def mock_kafka(enter, *words):
+    """Yields the port and the process. `enter` is called in the child."""
+    command = [SHOAL, "dev", "kafka", "--topic", "orders:1", *words]
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+    with subprocess.Popen(command, cwd="/", preexec_fn=enter, **pipes) as process:
+        try:
+            yield int(process.stdout.readline().rpartition(":")[2]), process
+        finally:
+            process.kill()
 
 
 def deny_netlink():
@@ -111,6 +125,15 @@ class OtherUsers(unittest.TestCase):
         compose = (ROOT / "deploy/compose/compose.yaml").read_text(encoding="utf-8")
         check = re.search(r"test: \[CMD, shoal, (.*)\]", compose)[1].split(", ")
         host.wait(lambda: self.shoal(OWNER, host.port, *check)[0] == 0, "the health check passes")
+
+    def test_the_mock_kafka_admits_others_only_on_request(self):
+        with mock_kafka(lambda: become(OWNER)) as (port, process):
+            answers = [call_as(uid, port, API_VERSIONS) for uid in (NOBODY, OWNER, 0)]
+            self.assertEqual(["closed", "answered", "answered"], answers)
+            process.terminate()
+            self.assertIn(f"user {NOBODY}: to admit other users, add --any-user", process.stderr.read())
+        with mock_kafka(lambda: become(OWNER), "--any-user") as (port, _):
+            self.assertEqual("answered", call_as(NOBODY, port, API_VERSIONS))
 
     def check_forwarders(self, port):
         """The host sees the forwarder's user, whoever its client is."""
@@ -186,6 +209,20 @@ class OneUser(unittest.TestCase):
         done = subprocess.run(words, preexec_fn=deny_netlink, capture_output=True, text=True, check=False)
         self.assertEqual((0, ""), (done.returncode, done.stderr))
         self.assertIn("4711", done.stdout)
+
+    @unittest.skipUnless(platform.machine() in SOCKET_CALLS, "the filter lacks this architecture")
+    def test_where_owners_are_unknown_the_mock_kafka_needs_a_consent(self):
+        options = {"preexec_fn": deny_netlink, "capture_output": True, "text": True, "timeout": 120}
+        for words in (("dev", "kafka", "--topic", "orders:1"), ("demo",)):
+            done = subprocess.run([SHOAL, *words], check=False, **options)
+            self.assertEqual(1, done.returncode)
+            self.assertIn("add --any-user", done.stderr)
+        with (
+            mock_kafka(deny_netlink, "--any-user") as (port, _),
+            socket.create_connection(("127.0.0.1", port), 120) as link,
+        ):
+            link.sendall(API_VERSIONS)
+            self.assertNotEqual(b"", link.recv(1))
 
     def test_a_command_sends_a_file_only_to_the_address_in_it(self):
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Refuser))
