@@ -287,6 +287,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "emits_rejected",
      .message = "type {type}: Kafka rejects outputs of this host",
      .next_step = "repair the topic, and they are sent; if it can never accept them, skip them"},
+    {.code = "outputs_held",
+     .message = "a topic's retention would delete outputs at once, because their event times are older",
+     .next_step = R"(give the sink timestamp = "now" for the present time, or timestamp = "event" to accept )"
+                  "that; or raise the topic's retention.ms"},
     {.code = "outputs_hidden"},
     {.code = "outputs_lost",
      .next_step = "read that transaction's records with --isolation-level read_uncommitted, and produce them "

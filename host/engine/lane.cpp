@@ -420,6 +420,7 @@ void Lane::end() {
 
   enter(LaneStep::outputs);
   durable_.close_logs([this] { wait(end_interval, WakeFor::no_messages); });
+  outflow_.outputs().retained().retry();  // releases the held emits that no restart would produce again
   while (!outflow_.outputs().send(ctx_.outbox())) {
     turn_away();
     wait(end_interval, WakeFor::no_messages);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/engine/lane.hpp"
+#include "host/engine/turns/topic_retention.hpp"
 
 namespace shoal::sources {
 
@@ -150,6 +151,16 @@ management::Check OutputWatch::check() const {
     const engine::LaneCounters& counters = ctx_.lanes->lane(LaneIndex{lane}).counters();
     outputs.add(Severity::unhealthy,
                 {.code = "dead_letters_rejected", .cause = counters.retained_letters.text()});
+  }
+  const auto topics = ctx_.outputs->get();
+  for (const engine::OutputIndex sink : topics->names.sinks()) {
+    const auto& retention = topics->names.timing(sink).retention;
+    const auto [held, given_up] = retention ? retention->untracked() : engine::TopicRetention::Untracked{};
+    if (held == 0) continue;
+    outputs.add(Severity::unhealthy,
+                {.code = "outputs_held",
+                 .cause = fmt::format("sink '{}' holds {} in memory, and has had to send {}",
+                                      topics->names[sink], held, given_up)});
   }
   return outputs;
 }

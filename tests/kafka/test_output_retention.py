@@ -3,6 +3,7 @@
 A host echoes records of last month from a topic that keeps them to a topic that keeps a day.
 """
 
+import os
 import time
 import typing
 import unittest
@@ -38,10 +39,10 @@ class OutputRetention(HostCase):
         self.kafka = application.pop("kafka")
         return application
 
-    def send(self, topic, times):
+    def send(self, topic, times, value=b'{"by": 1}'):
         producer = topics.producer(self.bootstrap)
         for time_ms in times:
-            producer.produce(topic, key=b"key", value=b'{"by": 1}', timestamp=time_ms)
+            producer.produce(topic, key=b"key", value=value, timestamp=time_ms)
         self.assertEqual(0, producer.flush(60))
 
     def start(self, application, code=0):
@@ -51,8 +52,8 @@ class OutputRetention(HostCase):
         host.wait(lambda: host.shoal("status")[0] == 0, "the host answers")
         return host, host.apply(application, code=code)
 
-    def held(self, application):
-        self.send(self.topic, [self.old_ms] * COUNT)
+    def held(self, application, **record):
+        self.send(self.topic, [self.old_ms] * COUNT, **record)
         host, _ = self.start(application)
         words = ("retention", 'timestamp = "now"', 'timestamp = "event"')
 
@@ -98,6 +99,35 @@ class OutputRetention(HostCase):
 
         host.wait_equal([self.old_ms] * COUNT, times, "the outputs' timestamps")
         self.assertEqual(COUNT, host.ask("register", "key", "look")[1]["sum"])
+
+    def relaying(self, topic):
+        """The application emits from at-most-once tells, for which no record waits."""
+        application = self.make(topic)
+        application["modules"] = [{"path": os.environ["SHOAL_SCRIPT_MODULE"]}]
+        application["sources"][0] |= {"type": "script", "message": "do"}
+        return application
+
+    def times(self):
+        return [one.timestamp_ms for one in topics.read(self.bootstrap, self.out)]
+
+    def test_an_emit_that_no_input_waits_for_is_held_too(self):
+        application = self.relaying("untracked")
+        host, before_ms = self.held(application, value=b"tell other emit text"), now_ms()
+        application["sinks"][0]["timestamp"] = "now"
+        host.apply(application)
+        host.wait_equal(COUNT, lambda: len(self.times()), "the number of outputs")
+        self.assertLessEqual(before_ms, min(self.times()))
+        host.wait_ready()
+
+    def test_emits_that_cannot_be_held_any_longer_are_sent_and_reported(self):
+        host, _ = self.start(self.relaying("full"))
+        self.send(self.topic, [self.old_ms] * 12, b"tell other emit " + b"x" * 900_000)
+        counts = "holds 10 in memory, and has had to send 2"
+        host.wait(lambda: counts in " ".join(host.shoal("why")[1].split()), "`shoal why` counts them")
+        host.says("outputs to topic full.out can no longer be held")
+        host.wait_equal([self.old_ms] * 2, self.times, "the outputs beyond the limit")
+        self.assertEqual(0, host.stop())
+        self.assertEqual([self.old_ms] * 12, self.times())
 
     def test_a_longer_retention_releases_held_emits(self):
         host = self.held(self.make("longer"))

@@ -74,4 +74,8 @@ void log_lost_output(const RejectedOutput& output) {
       output.topic, output.reason);
 }
 
+void log_given_up_hold(std::string_view topic) {
+  spdlog::error("outputs to topic {} can no longer be held, and are sent although {}", topic, why_held);
+}
+
 }  // namespace shoal::engine

@@ -10,6 +10,11 @@
 
 namespace shoal::engine {
 
+inline constexpr std::string_view why_held =
+    "its retention would delete the record at once, because the event time is older: give the sink either "
+    R"(timestamp = "now" for the present time, or timestamp = "event" to accept that; or raise the topic's )"
+    "retention.ms";
+
 // Describes the first of the lane's durable shards whose outputs need attention, and counts the others.
 // Returns an empty string if there is none.
 std::string describe_stuck_shards(LaneContext& ctx);
@@ -25,5 +30,6 @@ struct RejectedOutput {
 std::string describe_blocking_output(const RejectedOutput& output);
 void log_rejected_replay(const RejectedOutput& output);
 void log_lost_output(const RejectedOutput& output);
+void log_given_up_hold(std::string_view topic);
 
 }  // namespace shoal::engine

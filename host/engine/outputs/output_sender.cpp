@@ -43,20 +43,13 @@ kafka::DeliveryReport report_of(const OutboxRecord& record, const kafka::SendRes
           .too_large = sent.too_large};
 }
 
-constexpr std::string_view why_held =
-    "its retention would delete the record at once, because the event time is older: give the sink either "
-    R"(timestamp = "now" for the present time, or timestamp = "event" to accept that; or raise the topic's )"
-    "retention.ms";
-
-// Returns the timestamp of a held emit if it may be sent now. One that nothing would retry is sent at once.
+// Returns the timestamp of a held emit if it may be sent now.
 std::optional<std::int64_t> release_held(const LaneContext& ctx, const OutboxRecord& record) {
   const SinkTiming& timing = ctx.table.sinks.timing(record.output);
   if (timing.uses_present) return -1;
   const std::int64_t timestamp_ms = held_timestamp(record.timestamp_ms);
-  const bool is_retried = lower_bits(record.tag, origin_bits + ticket_bits) != 0;
   const std::int64_t now_ms = ctx.options.clock.wall_ns() / ns_per_ms;
-  if (!is_retried || !timing.retention || timing.retention->admit({record.key, timestamp_ms}, now_ms))
-    return timestamp_ms;
+  if (!timing.retention || timing.retention->admit({record.key, timestamp_ms}, now_ms)) return timestamp_ms;
   timing.retention->note_hold();
   return std::nullopt;
 }
@@ -176,8 +169,9 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   if (origin.partition == nullptr) {
     if (ctx_.replay_holds.reject(report.tag)) return log_rejected_replay(rejected);
     // If its shard or partition has been reopened since, the output is produced again.
-    if (origin_number_of(report.tag) == 0) log_lost_output(rejected);
-    return;
+    if (origin_number_of(report.tag) != 0) return;
+    if (report.reason != why_held) return log_lost_output(rejected);
+    return retained_.add(report.tag, *report.record, {.reason = report.reason});
   }
   retained_.add(report.tag, *report.record, {.reason = report.reason, .too_large = report.too_large});
   if (ctx_.table.sinks.is_dead_letters(output)) return;

@@ -8,8 +8,12 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <map>
+#include <mutex>
 #include <optional>
+#include <utility>
 
 #include "host/kafka/partitioner.hpp"
 #include "shoal/base/bytes.hpp"
@@ -62,6 +66,26 @@ class TopicRetention {
   // Returns whether an emit has been held since the previous call.
   bool take_hold() { return has_held_.exchange(false, std::memory_order_relaxed); }
 
+  // The emits that no input waits for, so that nothing else reports them.
+  struct Untracked {
+    std::size_t held = 0;
+    std::uint64_t given_up = 0;  // sent despite the retention, since none was held
+  };
+  void show_untracked(LaneIndex lane, std::size_t held) {
+    const std::lock_guard lock(mutex_);
+    untracked_.held = untracked_.held - std::exchange(held_by_lane_[lane], held) + held;
+    if (untracked_.held == 0) untracked_.given_up = 0;
+  }
+  // Returns true for the first one that `Untracked` counts.
+  bool note_given_up() {
+    const std::lock_guard lock(mutex_);
+    return untracked_.given_up++ == 0;
+  }
+  Untracked untracked() const {
+    const std::lock_guard lock(mutex_);
+    return untracked_;
+  }
+
  private:
   static constexpr std::int64_t unlimited = -1;
   static constexpr std::int64_t resolution_ms = 100;  // so that lanes rarely write to a shared cache line
@@ -80,6 +104,9 @@ class TopicRetention {
   std::atomic<bool> has_held_{false};
   std::atomic<std::int64_t> newest_ms_{0};
   std::array<std::atomic<std::int64_t>, 4096> partitions_ms_{};  // further partitions share these entries
+  mutable std::mutex mutex_;                                     // guards the following members
+  std::map<LaneIndex, std::size_t> held_by_lane_;
+  Untracked untracked_;
 };
 
 }  // namespace shoal::engine
