@@ -268,6 +268,9 @@ std::string subject_of(const StoredValue& stored) {
   if (stored.role == Role::state) return "its states";
   if (stored.role == Role::rows) return fmt::format("the rows of the collection '{}'", stored.name);
   if (stored.role == Role::event) return fmt::format("the events '{}'", stored.name);
+  constexpr std::string_view timer_prefix = "timer_";
+  if (stored.name.starts_with(timer_prefix))
+    return fmt::format("the timers with the id {}", stored.name.substr(timer_prefix.size()));
   return fmt::format("the reminders with the id {}", stored.name);
 }
 

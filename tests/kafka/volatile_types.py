@@ -17,7 +17,7 @@ TYPES = {
     "census": "stated plain copied blocking evented seeder opaque",
     "changes": (
         "renamed_field new_field field_type codec unit enumerators element_field key_type row_field "
-        "row_type collection_name collection_kind new_row_field reminder_payload event_field"
+        "row_type collection_name collection_kind new_row_field reminder_payload timer_payload event_field"
     ),
     "checkout": "order",
     "clicks": "user region",

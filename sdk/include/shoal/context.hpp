@@ -286,10 +286,13 @@ class Context {
 
   // Schedules a call to `on_timer`. The name is 1 to 255 bytes long, and replaces any timer with the same
   // name. A durable entity stores a one-shot timer with its turn, unless its constructor sets it. Any other
-  // timer is cancelled when the entity leaves memory.
+  // timer is cancelled when the entity leaves memory. A payload must be declared with `.timer<Payload>(id)`.
   template <class Payload = NoPayload>
   void set_timer(std::string_view name, const TimerSchedule& schedule, const Then<Payload>& then = {}) {
     require_hook(type_.hooks.on_timer, "set_timer", "on_timer");
+    detail::check_reminder(type_.reminders, then.id,
+                           then.payload == nullptr ? nullptr : detail::reply_tag<Payload>(),
+                           detail::Wakeup::timer);
     Buffer payload;
     shoal_timer abi{};
     abi.size = sizeof(abi);

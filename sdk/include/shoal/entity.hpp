@@ -311,16 +311,13 @@ struct Entity {
   template <class Payload>
   consteval auto reminder(std::uint32_t id) const {
     static_assert(detail::OnReminder<Behaviour>, "the behaviour has no function on_reminder");
-    static_assert(!std::is_same_v<Payload, NoPayload>, "a reminder without a payload needs no declaration");
-    for (const detail::ReminderEntry& other : reminders) {
-      if (other.id == id) throw "two reminders of the type have the same id";
-    }
-    Entity<Behaviour, Messages, Events, OlderStates, reminder_count + 1> longer{};
-    longer.messages = messages;
-    longer.events = events;
-    longer.reminders = detail::appended(
-        reminders, detail::ReminderEntry{id, &detail::shape_of<Payload>, detail::reply_tag<Payload>()});
-    return with_rest(longer);
+    return with_payload<Payload>(detail::Wakeup::reminder, id);
+  }
+  // Declares the same for timers, whose ids are separate from those of reminders.
+  template <class Payload>
+  consteval auto timer(std::uint32_t id) const {
+    static_assert(detail::OnTimer<Behaviour>, "the behaviour has no function on_timer");
+    return with_payload<Payload>(detail::Wakeup::timer, id);
   }
 
   // Sets the codec of the saved state; `shoal::raw` saves nothing. `Older` are the structs of older state
@@ -371,6 +368,20 @@ struct Entity {
   }
 
  private:
+  template <class Payload>
+  consteval auto with_payload(detail::Wakeup kind, std::uint32_t id) const {
+    static_assert(!std::is_same_v<Payload, NoPayload>, "an id without a payload needs no declaration");
+    for (const detail::ReminderEntry& other : reminders) {
+      if (other.kind == kind && other.id == id) throw "two reminders or timers of the type have the same id";
+    }
+    Entity<Behaviour, Messages, Events, OlderStates, reminder_count + 1> longer{};
+    longer.messages = messages;
+    longer.events = events;
+    longer.reminders = detail::appended(
+        reminders, detail::ReminderEntry{kind, id, &detail::shape_of<Payload>, detail::reply_tag<Payload>()});
+    return with_rest(longer);
+  }
+
   template <class Other>
   constexpr Other with_rest(Other other) const {
     other.name = name;

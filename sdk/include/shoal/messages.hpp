@@ -154,22 +154,22 @@ Then<Payload> then(std::uint32_t id, const Payload& payload) {
 class Continuation {
  public:
   Continuation(const shoal_continuation& abi, const detail::TypeInfo& type,
-               std::optional<std::span<const detail::ReminderEntry>> declared = {})
-      : abi_(abi), type_(type), declared_(declared) {}
+               std::optional<detail::Wakeup> wakeup = {})
+      : abi_(abi), type_(type), wakeup_(wakeup) {}
 
   std::uint32_t id() const { return abi_.id; }
 
   // Decodes the payload. Throws DecodeError if it does not match `Payload`.
   template <class Payload>
   Payload as() const {
-    if (declared_) detail::check_reminder(*declared_, abi_.id, detail::reply_tag<Payload>());
+    if (wakeup_) detail::check_reminder(type_.reminders, abi_.id, detail::reply_tag<Payload>(), *wakeup_);
     return decode<Payload>(detail::codec_of_type(type_), detail::to_view(abi_.payload));
   }
 
  private:
   const shoal_continuation& abi_;
   const detail::TypeInfo& type_;
-  std::optional<std::span<const detail::ReminderEntry>> declared_;  // set if this belongs to a reminder
+  std::optional<detail::Wakeup> wakeup_;  // not set if this belongs to a reply
 };
 
 // The outcome of an ask: a reply or an error. Valid only during the turn.

@@ -187,6 +187,16 @@ struct Reminded {
   void on_reminder(Context&, const shoal::Reminder&) {}
 };
 
+struct Delayed {
+  std::int64_t balance = 0;
+  SHOAL_FIELDS(Delayed, balance)
+  std::int64_t on(Context& ctx, const Add& add) {
+    ctx.set_timer("due", 24h, shoal::then(reminder_id, Payload{}));
+    return balance += add.amount;
+  }
+  void on_timer(Context&, const shoal::Timer&) {}
+};
+
 struct Sourced {
   std::int64_t balance = 0;
   SHOAL_FIELDS(Sourced, balance)
@@ -220,4 +230,5 @@ SHOAL_MODULE("changes", "1.0.0", type<Renamed>("renamed_field"), type<Extended>(
              type<Relabelled>("collection_name"), type<Queued>("collection_kind"),
              type<ExtendedRow>("new_row_field"), type<Collected>("list_to_set"),
              type<Reminded>("reminder_payload").reminder<Payload>(reminder_id),
+             type<Delayed>("timer_payload").timer<Payload>(reminder_id),
              type<Sourced>("event_field").event<Renamed>("added", shoal::json))

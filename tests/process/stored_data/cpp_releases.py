@@ -7,4 +7,4 @@ import ways_in
 
 class CppReleases:
     files = {release: os.environ[f"SHOAL_CHANGES_{release}_MODULE"] for release in (1, 2, 3)}
-    changes = ways_in.CHANGES | ways_in.EVENTS | {"unit", "codec"}
+    changes = ways_in.CHANGES | ways_in.EVENTS | {"unit", "codec", "timer_payload"}

@@ -129,6 +129,17 @@ struct Undeclared {
   void on_reminder(shoal::Context& ctx, const shoal::Reminder& due) const { Ledger().on_reminder(ctx, due); }
 };
 
+struct Delayed {
+  void on(shoal::Context& ctx, const Remind& remind) const {
+    if (remind.payload == "units") return ctx.set_timer("a", 0ms, shoal::then(remind.id, Units{3}));
+    ctx.set_timer("a", 0ms, shoal::then(remind.id));
+  }
+  void on_timer(shoal::Context& ctx, const shoal::Timer& timer) const {
+    ctx.emit("units", "", timer.continuation().as<Units>().units);
+  }
+  void on_reminder(shoal::Context&, const shoal::Reminder&) const {}
+};
+
 struct Release : Kit {
   explicit Release(std::string_view type) : Kit(type, {.time = shoal::testkit::TimeFrom::timestamp}) {}
   Release(std::string_view type, Kit& former) : Release(type) { rows("a") = former.rows("a"); }
@@ -245,6 +256,19 @@ TEST(DeclaredReminders, ATypeWithoutDeclarationsCanUseNoPayload) {
   EXPECT_THAT(kit.advance(1ms).at(0).error, HasSubstr("add .reminder<Payload>(7)"));
 }
 
+TEST(DeclaredTimers, APayloadNeedsADeclarationOfItsOwn) {
+  Kit kit("delayed");
+  const auto set = [&](std::uint32_t id, const std::string& payload) {
+    return kit.tell("a", "remind", shoal::encode(shoal::json, Remind{id, payload})).error;
+  };
+  EXPECT_THAT(set(8, "units"), HasSubstr("add .timer<Payload>(8)"));
+  EXPECT_THAT(set(7, ""), HasSubstr("not of the type that .timer<Payload>(7) declares"));
+  ASSERT_EQ(set(7, "units"), "");
+  EXPECT_EQ(kit.advance(1ms).at(0).emits.at(0).value, "3");
+  ASSERT_EQ(set(8, ""), "");
+  EXPECT_THAT(kit.advance(1ms).at(0).error, HasSubstr("add .timer<Payload>(8)"));
+}
+
 struct Document {
   struct Value {
     std::string type, role, name, codec;
@@ -332,4 +356,9 @@ SHOAL_MODULE("stored-versions", "1.0.0", shop<Units>("first"), shop<Halves, Unit
                  .event<Halves, Units>("sold", shoal::json)
                  .state<Halves, Units>(shoal::msgpack)
                  .reminder<Add>(8),
+             shoal::entity<Delayed>("delayed")
+                 .on<Remind>("remind", shoal::json)
+                 .timer<Units>(7)
+                 .reminder<Add>(7)
+                 .reminder<Units>(8),
              shoal::entity<Undeclared>("undeclared").on<Remind>("remind", shoal::json))

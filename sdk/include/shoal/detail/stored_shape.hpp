@@ -132,8 +132,8 @@ void add_type_shapes(StoredShapeSink& shapes) {
   }
   add_events(entity.name, entity.events.data(), typename Entity::Events{}, shapes);
   for (const ReminderEntry& reminder : entity.reminders) {
-    shapes.add_versions({entity.name, "reminder", std::to_string(reminder.id), Functions::send_codec->name},
-                        {reminder.payload});
+    const std::string name = (reminder.kind == Wakeup::timer ? "timer_" : "") + std::to_string(reminder.id);
+    shapes.add_versions({entity.name, "reminder", name, Functions::send_codec->name}, {reminder.payload});
   }
   if constexpr (collection_count<Behaviour>() > 0) RowFunctions<Behaviour>::add_shapes(entity.name, shapes);
 }

@@ -43,7 +43,12 @@ struct EventEntry {
   std::uint32_t number = 0;   // event_number(name)
 };
 
+// Timers and reminders have separate continuation ids.
+enum class Wakeup : std::uint8_t { reminder, timer };
+
+// The declared payload of a reminder or of a timer, which a host stores as a reminder.
 struct ReminderEntry {
+  Wakeup kind = Wakeup::reminder;
   std::uint32_t id = 0;  // of the continuation
   ShapeOf payload = nullptr;
   const void* tag = nullptr;  // the payload's reply_tag
