@@ -8,6 +8,7 @@
 #include "journal/kafka/kafka_admin.hpp"
 #include "tests/kafka-mock/host/kafka/test_cluster.hpp"
 #include "tests/kafka-mock/journal/broker_side.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -58,6 +59,23 @@ TEST_F(KafkaClientTest, AShardIsClaimedAgainAfterAFailedWrite) {
   EXPECT_EQ(side.through[side.shard(0)], Sequence(2));
   side.read(0);
   EXPECT_THAT(side.sequences[side.shard(0)], ElementsAre(1, 2));
+}
+
+// The old leader refuses a write. The new one refuses its retry, because it is not ready, but would accept
+// the next write, which is submitted before that refusal arrives.
+TEST_F(KafkaClientTest, NoWriteOvertakesARetryAfterALeaderChange) {
+  BrokerSide side(options(), "list", JournalId{1});
+  side.claim(0);
+  append_one(side);
+  for (const auto delay : {0ms, 1'000ms})
+    cluster_.fail_request_late(kafka::api_produce, RD_KAFKA_RESP_ERR_NOT_LEADER_OR_FOLLOWER, delay);
+  side.append(0);
+  side.log->submit();
+  ASSERT_TRUE(comes_true([this] { return cluster_.have_late_failures_begun(kafka::api_produce); }));
+  side.append_and_wait(0, 1);
+  ASSERT_TRUE(side.failures.empty()) << side.failures.front().message;
+  side.read(0);
+  EXPECT_THAT(side.sequences[side.shard(0)], ElementsAre(1, 2, 3));
 }
 
 TEST_F(KafkaClientTest, WhatABrokerRefusesForGoodEndsTheEpoch) {

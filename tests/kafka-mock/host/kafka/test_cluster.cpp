@@ -93,4 +93,15 @@ void TestCluster::fail_requests(std::int16_t api_key, int error_code, int count)
   rd_kafka_mock_push_request_errors_array(state_->mock, api_key, errors.size(), errors.data());
 }
 
+void TestCluster::fail_request_late(std::int16_t api_key, int error_code, std::chrono::milliseconds delay) {
+  SHOAL_ASSERT(rd_kafka_mock_broker_push_request_error_rtts(state_->mock, 1, api_key, 1, error_code,
+                                                            static_cast<int>(delay.count())) == 0);
+}
+
+bool TestCluster::have_late_failures_begun(std::int16_t api_key) const {
+  std::size_t count = 0;
+  SHOAL_ASSERT(rd_kafka_mock_broker_error_stack_cnt(state_->mock, 1, api_key, &count) == 0);
+  return count == 0;
+}
+
 }  // namespace shoal::kafka

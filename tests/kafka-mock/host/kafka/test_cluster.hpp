@@ -1,6 +1,7 @@
 #pragma once
 // A Kafka cluster for tests: librdkafka's mock cluster in this process, or a broker named from outside.
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -36,6 +37,10 @@ class TestCluster {
   void set_has_leader(const std::string& topic, bool has_leader);
   // Mock only. The next `count` requests of the kind are answered with the error code.
   void fail_requests(std::int16_t api_key, int error_code, int count);
+  // Mock only. The next request of the kind is answered with the error code, but only after `delay`.
+  void fail_request_late(std::int16_t api_key, int error_code, std::chrono::milliseconds delay);
+  // Mock only. Whether a request has arrived for each call of `fail_request_late`.
+  bool have_late_failures_begun(std::int16_t api_key) const;
 
  private:
   struct State;
