@@ -88,8 +88,8 @@ constexpr IssueCode all_issue_codes[] = {
      .cause =
          "their keys have been in several partitions, and newer records ran first, so states may be stale",
      .next_step =
-         "let its handler ignore older records, and process them again; or rebuild the type from "
-         "the topic with shards = 1, which runs all records in timestamp order, and then reshard it"},
+         "check that each key has one producer, whose timestamps ascend; then let the handler ignore older "
+         "records and process them again, or rebuild the type with 'shoal source seek --reset-state'"},
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",
      .command = "shoal status"},
@@ -303,6 +303,11 @@ constexpr IssueCode all_issue_codes[] = {
                   "entity expires"},
     {.code = "follower_behind",
      .next_step = "check that broker and its replication; the host tries it again after five minutes"},
+    {.code = "partition_awaited",
+     .message = "records are waiting so that they run in timestamp order",
+     .next_step = "find the host of that shard, and run 'shoal why TOPIC/PARTITION' there; if order does not "
+                  "matter, apply source_order = \"arrival\" to the type",
+     .command = "shoal shard list"},
     {.code = "future_timestamp",
      .message = "type {type}: forwarded records wait behind a timestamp that lies in the future",
      .next_step = "correct the producer's clock; if order does not matter, apply types.{type}.source_order = "

@@ -96,7 +96,7 @@ void describe(Fields& fields, TypeStatus& type) {
       .counter("shoal_type_expired_total");
   fields
       .add("gate_waits_total", type.gate_waits_total,
-           "How often forwarded records had to wait for older records of the receiving shard.")
+           "How often forwarded records had to wait for older records of other partitions.")
       .counter("shoal_type_gate_waits_total");
   fields
       .add("reordered_total", type.reordered_total,

@@ -215,6 +215,7 @@ struct EntityType {
   std::string outputs = "at_least_once";  // or exactly_once
   std::optional<std::uint32_t> latency_ms{};  // nullopt selects node.latency
   std::string source_order = "timestamp";     // or arrival
+  bool orders_topics_apart = false;           // "timestamp" applies within each topic
   bool remember_entities = false;             // restart entities automatically, as in Akka
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation

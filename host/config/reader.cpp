@@ -86,7 +86,8 @@ class Reader {
 
  private:
   // Timestamps say nothing about the times in messages. If one topic was loaded after another, their order
-  // would keep all windows of the first open until it has been read to its end.
+  // would keep all windows of the first open until it has been read to its end. A consumer group gives no
+  // host all partitions of a key.
   void choose_source_orders() {
     Config& config = loaded_.config;
     for (const GivenElement& given : reading_.elements) {
@@ -94,8 +95,16 @@ class Reader {
       const auto times_messages = [&given](const Source& source) {
         return source.type == given.name && source.time.kind == RecordTime::message;
       };
-      if (std::ranges::any_of(config.sources, times_messages))
-        std::ranges::find(config.types, given.name, &EntityType::name)->source_order = "arrival";
+      const auto joins_group = [&given](const Source& source) {
+        return source.type == given.name && source.joins_group();
+      };
+      if (std::ranges::none_of(config.sources, times_messages)) continue;
+      EntityType& type = *std::ranges::find(config.types, given.name, &EntityType::name);
+      if (std::ranges::any_of(config.sources, joins_group)) {
+        type.source_order = "arrival";
+      } else {
+        type.orders_topics_apart = true;
+      }
     }
   }
 

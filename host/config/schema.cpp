@@ -827,8 +827,9 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .choices = source_orders,
         .store = to_type<&EntityType::source_order>,
-        .doc = "The order of the records of several topics; default: timestamp, or arrival if times come "
-               "from messages."},
+        .doc =
+            "The order of the records of several partitions; default: timestamp, but only within each topic "
+            "if times come from messages."},
     Key{.section = "types",
         .name = "remember_entities",
         .kind = Kind::boolean,
@@ -1127,8 +1128,9 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .choices = misplaced_records_answers,
         .store = to_source<&Source::misplaced_records>,
-        .doc = "What happens to a record of another shard's entity; default: forward if that is safe, else "
-               "hold."},
+        .doc =
+            "What happens to a record of another shard's entity; default: forward if that is possible, else "
+            "hold."},
     Key{.section = "sources",
         .name = "crashing_records",
         .literal = "\"refuse\"",

@@ -113,9 +113,7 @@ class SourceChecker {
     } else if (source_.joins_group()) {
       refuse(": remove assignment = \"group\"");
     } else {
-      refuse(fmt::format(
-          ": set misplaced_records = \"forward\"{}",
-          joins_topics(config_, source_.type) ? ", which gives up the timestamp order across topics" : ""));
+      refuse(": set misplaced_records = \"forward\"");
     }
   }
 

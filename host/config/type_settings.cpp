@@ -20,7 +20,8 @@ bool has_source(const Config& config, std::string_view type) {
 }
 
 bool joins_topics(const Config& config, std::string_view type) {
-  if (settings_of(config, type).source_order != "timestamp") return false;
+  const EntityType& settings = settings_of(config, type);
+  if (settings.source_order != "timestamp" || settings.orders_topics_apart) return false;
   std::string_view first;
   for (const Source& source : config.sources) {
     if (source.type != type) continue;
@@ -41,12 +42,9 @@ std::string why_cannot_forward(const Config& config, const Source& source) {
   return source.joins_group() ? "it has assignment = \"group\": remove one of the two keys" : "";
 }
 
-// Nothing waits for a forwarded record, so a join forwards only if the configuration says so.
 MisplacedRecords misplaced_records_of(const Config& config, const Source& source) {
   if (source.misplaced_records) return *source.misplaced_records;
-  if (!why_cannot_forward(config, source).empty()) return MisplacedRecords::hold;
-  if (source.has_id_in_message()) return MisplacedRecords::forward;
-  return joins_topics(config, source.type) ? MisplacedRecords::hold : MisplacedRecords::forward;
+  return why_cannot_forward(config, source).empty() ? MisplacedRecords::forward : MisplacedRecords::hold;
 }
 
 std::uint32_t shards_without_source(const Config& config, std::string_view type) {

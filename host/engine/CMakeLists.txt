@@ -13,6 +13,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     context/type_rollout.cpp
     counters/blockage.cpp
     counters/dead_letter_log.cpp
+    counters/frontier_board.cpp
     counters/save_meter.cpp
     counters/shard_work.cpp
     counters/watermark_board.cpp
@@ -72,10 +73,13 @@ shoal_library(shoal_engine PRECOMPILED lanes
     inputs/blocking_run.cpp
     inputs/crash_run.cpp
     inputs/due_turns.cpp
+    inputs/forward_merge.cpp
     inputs/forward_run.cpp
+    inputs/forward_sender.cpp
     inputs/inspection.cpp
     inputs/kept_windows.cpp
     inputs/lane_breakers.cpp
+    inputs/lane_frontiers.cpp
     inputs/lane_sources.cpp
     inputs/message_run.cpp
     inputs/preparation_run.cpp
@@ -116,6 +120,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     partitions/handover.cpp
     partitions/lane_partition.cpp
     partitions/offsets_to_commit.cpp
+    partitions/partition_frontier.cpp
     partitions/partition_time.cpp
     partitions/pending_forwards.cpp
     partitions/record_preparer.cpp

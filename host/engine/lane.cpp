@@ -38,6 +38,7 @@ void Lane::connect(const std::vector<Lane*>& lanes) {
   inboxes.reserve(lanes.size());
   for (Lane* lane : lanes) inboxes.push_back(&lane->ctx_.inbox);
   ctx_.watermarks = lanes.front()->ctx_.watermarks;
+  ctx_.frontiers = lanes.front()->ctx_.frontiers;
   outflow_.messages().connect(std::move(inboxes));
 }
 
@@ -220,6 +221,7 @@ bool Lane::sleep() {
   wake_by(ctx_.shared_state.timers.next_due_ns());
   wake_by(durable_.next_due_ns());
   wake_by(ctx_.pacer.next_due_ns());
+  wake_by(forwards_.next_due_ns());
   for (const ScheduledPart& one : parts_) wake_by(one.part->next_due_ns());
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));

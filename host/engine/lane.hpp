@@ -73,6 +73,7 @@ class Lane {
   void connect(const std::vector<Lane*>& lanes);
   // The board that the connected lanes share. [any-thread]
   WatermarkBoard& watermarks() const { return *ctx_.watermarks; }
+  FrontierBoard& frontiers() const { return *ctx_.frontiers; }
   // Returns a function that wakes the lane. The function is valid as long as the lane exists.
   std::function<void()> waker() {
     return [this] { put(std::span<const kafka::DeliveryReport>{}); };

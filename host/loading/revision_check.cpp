@@ -144,7 +144,6 @@ struct RevisionCheck::Work {
   };
 
   const application::Revision& revision() const { return candidate.revision; }
-  bool joins_new_source(const config::Source& source) const;
   Result<void> check_source_topics(kafka::TopicClient& client, const config::Source& source);
   Result<void> check_partitioner(kafka::TopicClient& client, const std::string& type);
   Result<void> check_topics();
@@ -166,16 +165,8 @@ struct RevisionCheck::Work {
   std::optional<Error> setback{};  // the check has to be repeated
 };
 
-// Whether the source would forward by default but for a join, to which the revision adds a source.
-bool RevisionCheck::Work::joins_new_source(const config::Source& source) const {
-  return !source.misplaced_records && why_cannot_forward(config, source).empty() &&
-         joins_topics(config, source.type) && std::ranges::any_of(config.sources, [&](const auto& other) {
-           return other.type == source.type && current.find(Document::Kind::source, other.name) == nullptr;
-         });
-}
-
 // A type keeps its shard count unless it is reopened, and each shard needs a partition unless the source
-// forwards. A new source must not make the type a join that would hold misplaced records by default.
+// forwards.
 Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client,
                                                       const config::Source& source) {
   const auto type = types.find(source.type);
@@ -186,7 +177,7 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
   const bool has_log = table != nullptr && application::is_durable(*table);
   const bool keeps_shards = type != types.end() && (!is_reopened || has_log);
   const bool must_fit =
-      keeps_shards && misplaced_records_of(config, source) != config::MisplacedRecords::forward;
+      keeps_shards && sources::active_misplaced_records(config, source) != config::MisplacedRecords::forward;
   std::uint64_t partitions = 0;
   for (const std::string& topic : source.topics) {
     if (config::is_topic_pattern(topic)) continue;
@@ -194,7 +185,7 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
     if (!count && count.error().code == ErrorCode::unavailable) return count.error();
     if (!count) {
       verdict.problems.push_back(fmt::format("source '{}': {}", source.name, count.error().message));
-    } else if (must_fit && (count.value() < type->second.shards || joins_new_source(source))) {
+    } else if (must_fit && count.value() < type->second.shards) {
       const std::string why =
           sources::why_scattered(config, source, {{topic, count.value()}}, type->second.shards);
       if (!why.empty()) {
@@ -250,9 +241,7 @@ Result<void> RevisionCheck::Work::check_topics() {
     return success();
   };
   for (const config::Source& source : config.sources) {
-    if (!differs(current, revision().document, Document::Kind::source, source.name) &&
-        !joins_new_source(source))
-      continue;
+    if (!differs(current, revision().document, Document::Kind::source, source.name)) continue;
     SHOAL_TRYV(connect());
     SHOAL_TRYV(check_source_topics(*client, source));
   }

@@ -154,6 +154,7 @@ Result<engine::TypePolicy> read_policy(const config::EntityType& from, const mod
   policy.is_local = from.local;
   policy.publish = from.publish;
   policy.joins_by_timestamp = from.source_order == "timestamp";
+  policy.orders_topics_apart = from.orders_topics_apart;
   if (from.remember_entities) policy.remembered_starts_a_second = from.remembered_start_rate;
   if (from.passivate_after != "never") {
     SHOAL_TRY(idle, config::read_duration(from.passivate_after));

@@ -11,6 +11,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     module_offsets.cpp
     next_layouts.cpp
     offset_verdict.cpp
+    oldest_records.cpp
     output_topics.cpp
     output_watch.cpp
     partition_issues.cpp

@@ -4,8 +4,16 @@
 
 #include "host/config/source_keys.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/engine/shard_tables/tell_windows.hpp"
 
 namespace shoal::sources {
+
+config::MisplacedRecords active_misplaced_records(const config::Config& config,
+                                                  const config::Source& source) {
+  const bool would_reorder = !engine::are_forwards_merged() && !source.misplaced_records &&
+                             !source.has_id_in_message() && joins_topics(config, source.type);
+  return would_reorder ? config::MisplacedRecords::hold : misplaced_records_of(config, source);
+}
 
 // Each partitioner is a hash modulo the count, so a multiple of the shard count keeps a key in its shard.
 std::string why_scattered(const config::Config& config, const config::Source& source,
@@ -32,13 +40,15 @@ std::string placement_advice(const config::Config& config, const config::Source&
         "'shoal apply FILE --allow reset', which resets its entities",
         source.type, partition_count);
   }
-  const bool joins = !type.has_workers() && joins_topics(config, source.type);
+  if (misplaced_records_of(config, source) == config::MisplacedRecords::forward) {
+    return fmt::format("finish the upgrade with 'shoal cluster raise-version {}', after which joins forward",
+                       engine::merged_forwards_version);
+  }
   std::string keys = source.joins_group() ? "assignment = \"shards\"" : "";
-  if (joins || source.misplaced_records)
+  if (source.misplaced_records)
     keys += fmt::format("{}misplaced_records = \"forward\"", keys.empty() ? "" : " and ");
-  return fmt::format("{}set {} in source {} with 'shoal apply'{}",
-                     source.joins_group() ? "stop the group's other consumers, and " : "", keys, source.name,
-                     joins ? ", which gives up the timestamp order across topics" : "");
+  return fmt::format("{}set {} in source {} with 'shoal apply'",
+                     source.joins_group() ? "stop the group's other consumers, and " : "", keys, source.name);
 }
 
 }  // namespace shoal::sources

@@ -1,6 +1,6 @@
 #pragma once
 // A record is misplaced if its entity is not in the shard that reads its partition. These functions explain
-// why a source has such records, and what lets them run if the source holds them. They are pure.
+// why a source has such records, and what lets them run if the source holds them. They do no I/O.
 
 #include <cstdint>
 #include <map>
@@ -11,6 +11,9 @@
 namespace shoal::sources {
 
 using PartitionCounts = std::map<std::string, std::uint32_t>;  // keyed by topic
+
+// Like config::misplaced_records_of, but a join holds by default until the hosts can keep its order.
+config::MisplacedRecords active_misplaced_records(const config::Config& config, const config::Source& source);
 
 // Returns why records are misplaced even if the producers use the type's partitioner, or an empty string.
 std::string why_scattered(const config::Config& config, const config::Source& source,

@@ -80,7 +80,7 @@ struct Source {
   // `snapshot`, plus the sources that were added since, which may have made the type a join.
   std::shared_ptr<const config::Config> config_in_effect() const;
   config::MisplacedRecords misplaced_records() const {
-    return misplaced_records_of(*config_in_effect(), *config);
+    return active_misplaced_records(*config_in_effect(), *config);
   }
   bool forwards() const { return misplaced_records() == config::MisplacedRecords::forward; }
   // Returns an empty string unless the source has forwarded records on this host, or is bound to.
@@ -138,11 +138,12 @@ struct Source {
   StartSearch start_search;
   TopicHistory history;
   engine::MessageNumber message;
-  bool has_state = true;          // whether its type has, in the generation with which it opened
-  Clock::time_point refresh_due;  // when the topic patterns will be matched again
-  engine::SourceOutline outline;  // as the lanes have it
-  std::int64_t counted_ns = 0;    // see SourceOutline
-  bool has_stopped = false;       // the source is ending, and its shards have closed
+  bool has_state = true;           // whether its type has, in the generation with which it opened
+  Clock::time_point refresh_due;   // when the topic patterns will be matched again
+  engine::SourceOutline outline;   // as the lanes have it
+  std::int64_t counted_ns = 0;     // see SourceOutline
+  bool expects_misplaced = false;  // a topic has, or has had, records of other shards' entities
+  bool has_stopped = false;        // the source is ending, and its shards have closed
 };
 
 using Sources = std::vector<std::shared_ptr<Source>>;

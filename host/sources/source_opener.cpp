@@ -7,6 +7,7 @@
 #include <map>
 
 #include "host/modules/type_state.hpp"
+#include "host/sources/oldest_records.hpp"
 #include "host/sources/source_message.hpp"
 #include "host/sources/source_outline.hpp"
 
@@ -67,6 +68,7 @@ Result<void> SourceOpener::open(Source& source) {
   source.history.gone.clear();
   source.history.logs.assign(source.partitions.size(), LogIdentity());
   source.history.ends = source.history.logs;
+  source.expects_misplaced = begins_with_misplaced(source);
   publish_outline(source);
   give_to_lanes(source, source.partitions);
   parts_.types.make_addressable(source.type, logs_timeout);
@@ -96,6 +98,9 @@ void SourceOpener::start_reading(const Sources& sources) const {
     source->awaited_type = awaited->second;
   }
   if (!ready.empty()) ctx_.lanes->resume_sources(ready);
+  for (const auto& source : sources) {
+    if (source->outline.is_starting && source->awaited_type.empty()) publish_outline(*source);
+  }
 }
 
 void SourceOpener::read_new_partitions(Source& source, const PartitionCounts& counts) {
@@ -170,7 +175,6 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<engine:
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;
   plan.misplaced = source.misplaced_records();
-  plan.is_gated = source.type_settings().source_order == "timestamp" && !source.config->has_id_in_message();
   plan.refuses_crashing = source.config->crashing_records == "refuse";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);

@@ -15,6 +15,7 @@
 #include "host/engine/remote/wire.hpp"
 #include "host/engine/replicas/pull_wire.hpp"
 #include "host/engine/shard_tables/stored_keys.hpp"
+#include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/crash.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/engine/turns/turn_trace.hpp"
@@ -382,6 +383,12 @@ void print_lanes() {
                               .tell = kind == acknowledgement ? &mark : nullptr}));
   }
   print("section.kinds", writer.bytes());
+  if (are_forwards_merged()) {
+    writer.begin(0);
+    writer.add(
+        Frontier{engine::TypeNumber{8}, 7, Partition{6}, true, 5, 4, Offset{3}, 2, {{ShardId{9}, 10, 11}}});
+    print("section.frontier", writer.bytes());
+  }
   sample("pull", Pull{{1, 2, "id"}, true}, decode_pull, encode_pull);
   sample("pull.answer", PullAnswer{{1, 2}, true, {{FeedState::present, "id", "{}"}}}, decode_pull_answer,
          encode_pull_answer);

@@ -24,6 +24,10 @@ std::string rewritten(std::string_view bytes, engine::Hosts& hosts) {
       writer.add(*entry.report);
       continue;
     }
+    if (entry.frontier) {
+      writer.add(*entry.frontier);
+      continue;
+    }
     if (entry.is_credit) {
       writer.add(entry.lane, entry.credit);
       continue;

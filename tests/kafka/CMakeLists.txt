@@ -176,7 +176,8 @@ set_property(TEST kafka.resharding PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
              SHOAL_ROUTES_MODULE=$<TARGET_FILE:routes>)
 shoal_kafka_test(forwarding TIMEOUT 1200)
-set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
+shoal_kafka_test(order GATE TIMEOUT 600)
+set_property(TEST kafka.forwarding kafka.order PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
              SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
 shoal_kafka_test(partition_watermarks TIMEOUT 1200)

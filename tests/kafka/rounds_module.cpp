@@ -12,6 +12,8 @@ namespace {
 struct Round {
   std::int64_t round = 0;
   SHOAL_FIELDS(Round, round)
+
+  std::int64_t event_time() const { return 1'700'000'000'000 + round; }
 };
 struct Close {
   bool closed = false;

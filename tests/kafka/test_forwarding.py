@@ -64,23 +64,6 @@ class Forwarding(RoundsCase):
             self.host.wait_equal(list(range(number + 2)), lambda: self.rounds_of("1"), "the rounds")
             self.assertEqual(0, self.host.stop())
 
-    def test_a_new_type_keeps_the_order_of_a_grown_topic_with_the_former_count(self):
-        self.prepare(4)
-        self.send(50)
-        self.grow(6)
-        self.send(5)
-        self.start()
-        self.why(r"\[records_reordered\](.|\n)*before partitions were added; to align them, reshard")
-        self.assertEqual(0, self.host.stop())
-        self.host.start_ready()
-        self.why(r"\[records_reordered\]")
-        self.host.kill()
-        self.tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
-        self.tables["types.tally"]["shards"] = 4
-        self.source["group"] += ".second"
-        self.start()
-        self.expect()
-
     def test_large_converted_records_are_forwarded_stashed_and_recovered(self):
         self.prepare(1, shards=2, partitioner="number")
         self.tables["modules"].append({"path": os.environ["SHOAL_TAGGED_MODULE"]})
@@ -227,7 +210,7 @@ class Forwarding(RoundsCase):
         self.host.wait(lambda: self.host.shoal(*reset)[0] == 0, "the shards have settled, and are reset")
         self.expect(rounds=[])
         self.command("source", "resume", "in")
-        self.expect(sorted)
+        self.expect()
 
     def test_lag_seeks_exports_and_expiry_see_the_partitions_of_a_growth(self):
         self.prepare(2, erase_after="8s")
@@ -390,14 +373,6 @@ class Holding(RoundsCase):
         self.command("dead-letters", "replay", "--type", "tally", "--yes")
         self.expect_outputs()
 
-    def test_a_join_opts_into_forwarding(self):
-        self.prepare(4)
-        self.source["topics"].append(self.other_topic(4))
-        self.start_and_grow()
-        self.follow(self.why("set (.*) in source in with 'shoal apply', which gives up")[1])
-        self.expect()
-        self.wait_ready(self.host)
-
     def test_a_source_leaves_its_group(self):
         self.prepare(4)
         self.source["assignment"] = "group"
@@ -405,28 +380,6 @@ class Holding(RoundsCase):
         self.follow(self.why("set (.*?) in source in with 'shoal apply'")[1])
         self.expect()
         self.wait_ready(self.host)
-
-    def add_source(self):
-        self.tables["sources"].append({**self.source, "name": "more", "topics": [self.other_topic(4)]})
-
-    def test_an_added_source_makes_a_join_that_holds(self):
-        self.prepare(4)
-        self.start()
-        self.add_source()
-        self.apply()
-        self.grow(6)
-        self.send()
-        self.why("which gives up the timestamp order")
-        self.assertEqual(0, self.host.source()["forwarded_total"])
-
-    def test_an_added_source_must_not_stop_one_that_forwards(self):
-        self.prepare(4)
-        self.start_and_grow()
-        self.expect()
-        self.add_source()
-        self.follow(re.search("set (.*) in source in ", self.apply(code=1))[1])
-        self.send()
-        self.expect()
 
 
 if __name__ == "__main__":

@@ -224,18 +224,9 @@ class Advice(RoundsCase, ReshardingCase):
         self.host.start_ready()
         self.host.wait_equal([0, 1, 2], lambda: self.rounds_of("5"), "the rounds")
 
-    def test_reordered_records_are_reported_and_a_rebuild_with_one_shard_orders_them(self):
-        self.prepare(4, partitioner="auto")
-        self.send(100)
-        self.grow(6)
+    def test_one_shard_is_split_with_a_named_partitioner(self):
+        self.prepare(6, partitioner="auto", shards=1)
         self.send(2)
-        self.start()
-        self.expect(sorted)
-        self.why("records have run out of order(.|\n)*shards = 1")
-        self.assertEqual(0, self.host.stop())
-        self.journal(self.host, "delete", "tally", "--yes")
-        self.tables["types.tally"]["shards"] = 1
-        self.tables["sources"][0]["group"] += ".again"
         self.start()
         self.expect()
         self.stop_and_export()
@@ -245,17 +236,6 @@ class Advice(RoundsCase, ReshardingCase):
         self.send()
         self.expect()
         self.assertEqual(0, self.host.shoal("why")[0])
-
-    def test_arrival_order_ends_the_warning(self):
-        self.prepare(4)
-        self.send(100)
-        self.grow(6)
-        self.send(2)
-        self.start()
-        self.why("records have run out of order")
-        self.tables["types.tally"]["source_order"] = "arrival"
-        self.apply("--yes")
-        self.host.wait(lambda: "out of order" not in self.host.shoal("why")[1], "the warning ends")
 
     def test_exactly_once_output_needs_a_partition_for_each_mark(self):
         self.prepare(4, outputs="exactly_once")

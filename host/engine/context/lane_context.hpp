@@ -4,7 +4,7 @@
 // such as the handling of one message.
 //
 // The lane owns the context, and declares it before the components so that it outlives them. Other threads
-// may use `inbox`, `counters`, `lease`, `watermarks` and `draining`; everything else is only for the lane's
+// may use `inbox`, `counters`, `lease`, the boards and `draining`; everything else is only for the lane's
 // thread. [lane]
 
 #include <atomic>
@@ -21,6 +21,7 @@
 #include "host/engine/context/time_slice.hpp"
 #include "host/engine/context/turn_lease.hpp"
 #include "host/engine/counters/counters.hpp"
+#include "host/engine/counters/frontier_board.hpp"
 #include "host/engine/counters/watermark_board.hpp"
 #include "host/engine/messages/inbox.hpp"
 #include "host/engine/partitions/order_watch.hpp"
@@ -105,8 +106,9 @@ struct LaneContext {
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
   bool leaves_kept_tells = false;     // the shutdown starts no more blocking turns for kept tells
   bool is_switching = false;          // entities are being moved to another module version
-  // The board that the lanes of a host share.
+  // The boards that the lanes of a host share.
   std::shared_ptr<WatermarkBoard> watermarks = std::make_shared<WatermarkBoard>();
+  std::shared_ptr<FrontierBoard> frontiers = std::make_shared<FrontierBoard>();
 
   // The following members serve durable shards.
   std::unique_ptr<journal::LaneLog> log;      // null if no type is durable

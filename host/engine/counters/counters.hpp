@@ -96,8 +96,8 @@ struct PartitionCounters {
   // before `next_commit` passes it, and until the tick after its acknowledgement.
   std::atomic<std::uint64_t> forwards_pending{0};
   std::atomic<std::int64_t> oldest_forward{unknown_offset};
-  std::atomic<std::uint64_t> forwards_gated{0};  // the pending ones that wait at their receivers' gates
-  // The highest timestamp, in ms, with which a forwarded record waits for this partition at the gate.
+  std::atomic<std::uint64_t> forwards_gated{0};  // the pending ones that wait for older records
+  // The highest timestamp, in ms, with which a record waits for this partition's older ones.
   std::atomic<std::int64_t> gated_timestamp{unknown_offset};
   // The rest is for sources with event time. The watermarks are as of the last tick, or -1 if there are none.
   std::atomic<std::int64_t> watermark_ms{-1};       // see LanePartition::watermark_ms
@@ -169,7 +169,7 @@ struct TypeCounters {
   ShardSet open_breakers;
   ShownBlockages blockages;  // those that health issues mention, as of the last tick
   std::atomic<std::uint64_t> breaker_trips{0};
-  std::atomic<std::uint64_t> gate_waits{0};  // how often a gate has stopped a sender's forwarded records
+  std::atomic<std::uint64_t> gate_waits{0};  // how often a partition's forwarded records have been gated
   std::atomic<std::uint64_t> reordered{0};   // see OrderWatch
   // The same, but according to the logs of the lane's shards, as of the last tick.
   std::atomic<std::uint64_t> reordered_in_logs{0};
@@ -283,6 +283,7 @@ struct LaneCounters {
   ShownText refused;             // describes outputs that durable shards cannot send, with advice
   ShownText retained_letters;    // describes non-durable shards' rejected dead letters, with advice
   ShownText stalled_tells;       // names a shard that has not acknowledged reliable tells for too long
+  ShownText awaited_partition;   // names a partition for whose older records a shard has waited too long
   LatencyWindow record_latency;  // the time from consuming a batch to sending its outputs
   LatencyHistogram record_latency_total;               // the same latency, as a cumulative histogram
   std::atomic<std::uint64_t> messages{0};              // tells and asks that have run

@@ -57,6 +57,7 @@ struct TypePolicy {
   bool is_local = false;
   // A shard that several partitions feed runs their records in timestamp order (see ShardJoins).
   bool joins_by_timestamp = false;
+  bool orders_topics_apart = false;  // that order holds only within each topic
   // For a durable type with "remember entities", this is how many entities the host starts per second after a
   // restart. If it is 0, entities are started only by their next message.
   std::uint32_t remembered_starts_a_second = 0;

@@ -57,10 +57,14 @@ Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes)
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane) {
     if (message_batches_[lane] != nullptr) lanes_[lane]->put_remote(std::move(message_batches_[lane]));
   }
-  if (!reports_.empty() && lanes_.front()->watermarks().merge(reports_, options.clock.steady_ns())) {
+  bool has_news =
+      !reports_.empty() && lanes_.front()->watermarks().merge(reports_, options.clock.steady_ns());
+  has_news |= !frontiers_.empty() && lanes_.front()->frontiers().post(frontiers_, options.clock.steady_ns());
+  if (has_news) {
     for (Lane* lane : lanes_) lane->put(std::span<const kafka::DeliveryReport>{});
   }
   reports_.clear();
+  frontiers_.clear();
   return outcome;
 }
 
@@ -71,6 +75,10 @@ Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress&
     const Catalogue::Entry* type = catalogue.find(entry.report->type);
     if (type != nullptr && entry.report->shard.value < type->placement->shard_count())
       reports_.push_back(*entry.report);
+    return success();
+  }
+  if (entry.frontier) {
+    if (catalogue.find(entry.frontier->type) != nullptr) frontiers_.push_back(std::move(*entry.frontier));
     return success();
   }
   if (entry.is_credit) {

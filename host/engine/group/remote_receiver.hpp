@@ -44,7 +44,8 @@ class RemoteReceiver {
       message_batches_;  // the current section's batches, indexed by lane; may be null
   SectionJoiner joiner_;
   std::size_t section_bytes_ = 0;
-  std::vector<WatermarkReport> reports_;  // of the current section
+  std::vector<WatermarkReport> reports_;  // these two are of the current section
+  std::vector<Frontier> frontiers_;
 
   std::mutex mutex_;  // guards the following members
   std::shared_ptr<const Catalogue> catalogue_ = std::make_shared<Catalogue>();

@@ -74,16 +74,24 @@ void return_held_records(SourceReader& reader, LanePartition& partition) {
 }  // namespace
 
 void LaneSources::set_outline(SourceOutline outline) {
-  std::erase_if(outlines_, [&outline](const auto& other) {
+  version_ += std::erase_if(outlines_, [&outline](const auto& other) {
     return other.second.type == outline.type && other.second.definition != outline.definition;
   });
   if (SourceReader* reader = find(outline.source)) reader->follow(outline);
   const LaneType* type = ctx_.shards.find(outline.type);
   SourceOutline& stored = outlines_[outline.source];
   const bool has_new_topics = stored.partition_counts.size() != outline.partition_counts.size();
+  stored.counted_ns = outline.counted_ns;  // it changes often
+  if (stored != outline) ++version_;
   stored = std::move(outline);
   if (type != nullptr && has_new_topics)
     type->for_each_shard([this](const Shard& shard) { log_topics(shard); });
+}
+
+void LaneSources::set_paused(const std::set<std::string>& names) {
+  paused_ = names;
+  ++version_;
+  for (const auto& reader : readers_) reader->set_paused(names.contains(reader->plan().name));
 }
 
 bool LaneSources::feeds(const SourceOutline& outline, const Shard& shard) const {
@@ -119,18 +127,6 @@ std::vector<std::uint32_t> LaneSources::partition_counts(const LaneType& type) c
   }
   if (started < policy.source_count + policy.partial_sources.size()) std::ranges::fill(counts, 0);
   return counts;
-}
-
-bool LaneSources::may_feed(const Shard& shard, std::string_view source, const std::string& topic) const {
-  std::size_t started = 0;
-  for (const auto& [index, outline] : outlines_) {
-    if (!feeds(outline, shard) || outline.is_partial) continue;
-    ++started;
-    if (outline.name != source) continue;
-    const auto partitions = outline.partition_counts.find(topic);
-    return partitions != outline.partition_counts.end() && partitions->second > shard.id().value;
-  }
-  return started < ctx_.shards.find(shard.type_number())->plan.policy.source_count;
 }
 
 // A shard without a partition of a topic may get one while no host runs. Its log must then show that the
@@ -187,18 +183,17 @@ Result<void> LaneSources::open(SourcePlan plan) {
   return success();
 }
 
-bool LaneSources::joins_by_timestamp(TypeNumber type) const {
-  return ctx_.shards.find(type)->plan.policy.joins_by_timestamp;
-}
-
 // Called when the shard's partitions have changed.
 void LaneSources::regroup(const Shard& shard) {
-  if (!joins_by_timestamp(shard.type_number())) return;
+  ++version_;
+  const TypePolicy& policy = ctx_.shards.find(shard.type_number())->plan.policy;
+  if (!policy.joins_by_timestamp) return;
   std::vector<JoinInput> inputs;
   for_each_partition(shard, [&inputs](SourceReader& reader, LanePartition& partition) {
     inputs.push_back({&reader, &partition});
   });
-  joins_.set(shard, std::move(inputs));
+  joins_.set(shard, std::move(inputs),
+             policy.orders_topics_apart ? ShardJoins::Scope::each_topic : ShardJoins::Scope::all_topics);
 }
 
 SourceReader* LaneSources::find(SourceIndex source) const {
@@ -233,7 +228,7 @@ Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const
   options.queue_bytes_max = plan.time.is_on() ? timed_queue_bytes_max : queue_bytes_max;
   options.latency =
       std::chrono::milliseconds(ctx_.shards.find(plan.type)->plan.policy.intervals.latency_ns / ns_per_ms);
-  options.joins = joins_by_timestamp(plan.type);
+  options.joins = ctx_.shards.find(plan.type)->plan.policy.joins_by_timestamp;
   SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
   return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
 }
@@ -279,6 +274,7 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   }
   if (!journal->is_open()) return;
   publish_pending_forwards(partition);
+  if (partition.forward_bytes() > 0) note_forward(reader.plan().type);
   const Partition number = partition.plan().partition;
   const auto* position = journal->positions().find(partition.source_number(), number);
   if (position == nullptr && !partition.can_resume()) {
@@ -432,6 +428,7 @@ LaneSources::Readers LaneSources::remove(TypeNumber type) {
     if (reader->plan().type == type) removed.push_back(std::move(reader));
   }
   std::erase(readers_, nullptr);
+  ++version_;
   return removed;
 }
 

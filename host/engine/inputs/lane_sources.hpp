@@ -34,16 +34,18 @@ class LaneSources {
   // Adds or replaces a source's outline.
   void set_outline(SourceOutline outline);
   // Pauses the sources with these names, and resumes all others.
-  void set_paused(const std::set<std::string>& names) const {
-    for (const auto& reader : readers()) reader->set_paused(names.contains(reader->plan().name));
-  }
+  void set_paused(const std::set<std::string>& names);
+  bool is_paused(const std::string& name) const { return paused_.contains(name); }
   // Counts the started sources whose topics have too few partitions for the shard to read one.
   std::size_t sources_without_partition(const Shard& shard) const;
   // Counts the partitions that each of the type's shards has to read, on whichever host. All counts are 0
   // until each source of the type has started.
   std::vector<std::uint32_t> partition_counts(const LaneType& type) const;
-  // Whether the named source gives the shard a partition of the topic, or may do so once it has started.
-  bool may_feed(const Shard& shard, std::string_view source, const std::string& topic) const;
+  // Notes that the type has misplaced records.
+  void note_forward(TypeNumber type) { version_ += forwarding_.insert(type).second ? 1 : 0; }
+  bool has_forwarded(TypeNumber type) const { return forwarding_.contains(type); }
+  // Increases whenever that changes, or an outline, a pause or the lane's set of partitions does.
+  std::uint64_t version() const { return version_; }
   const std::map<SourceIndex, SourceOutline>& outlines() const { return outlines_; }
   const Readers& readers() const { return readers_; }
   ShardJoins& joins() { return joins_; }
@@ -92,6 +94,7 @@ class LaneSources {
   Readers remove(TypeNumber type);
   // Closes the Kafka consumers.
   void clear() {
+    ++version_;
     joins_ = {};
     readers_.clear();
   }
@@ -105,7 +108,6 @@ class LaneSources {
   bool feeds(const SourceOutline& outline, const Shard& shard) const;
   void log_topics(const Shard& shard) const;
   bool is_added(const SourceReader& reader, const LanePartition& partition) const;
-  bool joins_by_timestamp(TypeNumber type) const;
   void regroup(const Shard& shard);
   void follow_claim(SourceReader& reader, LanePartition& partition, const Shard* busy);
   void release_claim(SourceReader& reader, LanePartition& partition);
@@ -114,6 +116,9 @@ class LaneSources {
   Readers readers_;
   std::map<SourceIndex, SourceOutline> outlines_;
   ShardJoins joins_;
+  std::set<std::string> paused_;
+  std::set<TypeNumber> forwarding_;
+  std::uint64_t version_ = 0;
 };
 
 // The timeout of the final offset commit. It is longer than a Kafka group coordinator's failover, and shorter

@@ -2,16 +2,12 @@
 
 #include <algorithm>
 #include <string>
-
-#include <fmt/core.h>
+#include <utility>
 
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/record_holds.hpp"
 #include "host/engine/partitions/partition_time.hpp"
-#include "host/engine/partitions/pending_forwards.hpp"
 #include "host/engine/partitions/record_preparer.hpp"
-#include "host/engine/turns/dead_letter_record.hpp"
-#include "host/engine/turns/forwarded_record.hpp"
 #include "host/engine/turns/record_time.hpp"
 #include "host/engine/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
@@ -89,8 +85,8 @@ bool RecordRun::take_batch() {
 
 // Takes another batch from the partition, or from the join that it belongs to.
 bool RecordRun::take_more(SourceReader& reader, LanePartition& partition) {
-  if (partition.join() != LanePartition::Join::none) {
-    if (const auto batch = sources_.joins().take_from(partition.shard())) begin_batch(*batch);
+  if (partition.is_joined()) {
+    if (const auto batch = sources_.joins().take_from(partition)) begin_batch(*batch);
   } else if (const auto batch = reader.take_from(partition)) {
     begin_batch(reader, *batch);
   }
@@ -129,7 +125,7 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
               batch.records,    0,
               ctx_.steady_ns(), batch.partition->shard().guard().screens() && reader.plan().refuses_crashing};
   std::uint32_t& watched = batch.partition->shard().flags().watched_records;
-  running_->watches_order = watched < OrderWatch::unforwarded_records_max && reader.plan().is_gated &&
+  running_->watches_order = watched < OrderWatch::unforwarded_records_max && reader.plan().watches_order &&
                             reader.plan().misplaced == config::MisplacedRecords::forward;
   if (running_->watches_order) watched += static_cast<std::uint32_t>(batch.records.size());
   if (const Worker* worker = batch.partition->shard().worker()) {
@@ -193,7 +189,8 @@ bool RecordRun::run_batch() {
   if (partition.time() != nullptr) result = judge_time(record, tag, result);
   if (result.reason != DeadLetterReason::none) [[unlikely]]
     return reject(record, heading.hash, result);
-  if (heading.entity == nullptr && forward(record, heading.hash)) return;  // an active entity is in its shard
+  // An active entity is in its shard.
+  if ((heading.entity == nullptr || partition.order().forwards_own) && forward(record, heading.hash)) return;
   result = deliver(partition, record, heading, tag);
   if (result.reason != DeadLetterReason::none) [[unlikely]]
     return reject(record, heading.hash, result);
@@ -316,63 +313,14 @@ void RecordRun::wait_before(const shoal_record& record, std::string_view why) {
 
 // Returns false if the record is not one to forward. Otherwise it is sent, or left in its partition.
 bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
-  const SourcePlan& source = running_->reader->plan();
-  LanePartition& partition = *running_->partition;
-  const Shard& shard = partition.shard();
-  const std::string_view id = shard.id_of(record);
-  if (source.misplaced != config::MisplacedRecords::forward || !is_entity_id(id, shard.placement()))
-    return false;
-  const ShardId receiver = shard.placement().place(to_bytes(id));
-  if (receiver == shard.id() || partition.is_skipped(Offset{record.offset})) return false;
-  const auto letters = output_of_letter(partition.plan(), record);
-  const std::size_t bytes_max = shard.journal()->forwarder().bytes_max();
-  encode_forwarded_record(
-      forward_body_, record,
-      {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
-       source.refuses_crashing, bytes_max - std::min(bytes_max, id.size()),
-       partition.time() == nullptr ? no_watermark : partition.time()->watermark().newest_ms(),
-       source.time.late_records == config::LateRecords::run});
-  restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
-  const std::size_t bytes = id.size() + forward_body_.size();
-  if (bytes > bytes_max) {
-    stop_before(
-        record,
-        fmt::format(
-            "the record at offset {} must be forwarded to shard {}, but has {} bytes, which exceeds {}, or "
-            "make the record a dead letter with 'shoal skip {}', and replay that",
-            record.offset, receiver.value, bytes, TurnLimit::description, shard.type().name));
-  } else if (shard.tells().windows().forward_bytes() >= forward_overdraft_bytes_max) {
-    rewind_batch();  // back-pressure acts only between batches
-  } else {
-    send_forward(record, hash, receiver);
-  }
-  return true;
-}
-
-// The record finishes, and its tell leaves, when the batch is committed. Requires: `forward_body_` is set.
-void RecordRun::send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver) {
-  LanePartition& partition = *running_->partition;
-  ShardJournal& journal = *partition.shard().journal();
-  const modules::MessageType& message = *running_->message;
-  const StoredTell tell{.id = partition.shard().id_of(record),
-                        .message = message.name,
-                        .body = forward_body_,
-                        .sender_id = running_->reader->plan().name,
-                        .event_time_ms = record.timestamp_ms};
-  const TellMark mark = journal.forwarder().stage(ctx_.turn, record, receiver, tell);
-  Outputs& outputs = ctx_.held.open().outputs;
-  ctx_.held.add_part(journal, journal.ownership(), outputs.mark());
-  outputs.outgoing.add_unbounded({.type = mark.peer_type,
-                                  .shard = receiver,
-                                  .message = message.number,
-                                  .id = tell.id,
-                                  .hash = hash,
-                                  .body = to_bytes(forward_body_),
-                                  .codec = message.codec,
-                                  .tell = &mark,
-                                  .sender_id = tell.sender_id});
-  count_forward(partition, Offset{record.offset});
-  add_to_ledger(partition, record, 1, RecordEnd::done);
+  using enum ForwardSender::Outcome;
+  const ForwardSender::Consumed consumed{running_->reader->plan(), *running_->partition, *running_->message,
+                                         record, hash};
+  const ForwardSender::Outcome outcome = forwards_.send(consumed);
+  if (outcome == sent) add_to_ledger(consumed.partition, record, 1, RecordEnd::done);
+  if (outcome == postponed) rewind_batch();
+  if (outcome == oversized) stop_before(record, forwards_.why_oversized(consumed));
+  return outcome != stays;
 }
 
 // Leaves the current record and all following ones in Kafka, so that no partition of a join gets ahead.
@@ -414,13 +362,16 @@ std::size_t RecordRun::cut_batch() {
 // Leaves the record and the following ones in Kafka. A rewind discards the outcome of a commit in flight, so
 // that commit is repeated.
 void RecordRun::rewind_before(const shoal_record& record) {
+  const std::int64_t until_ms = limit_before(record.timestamp_ms);
   running_->reader->rewind(*running_->partition, Offset{record.offset}, cut_batch());
+  running_->partition->order().unread_until_ms = until_ms;
   running_->reader->commit_again();
 }
 
 // Stops the partition before the record, as if it and the following ones had not been consumed.
 void RecordRun::stop_before(const shoal_record& record, std::string why) {
   running_->partition->give_back(Offset{record.offset}, cut_batch());
+  running_->partition->order().unread_until_ms = limit_before(record.timestamp_ms);
   running_->partition->set_misplaced(Offset{record.offset});
   running_->reader->block(*running_->partition, std::move(why));
 }
@@ -435,6 +386,13 @@ TurnResult RecordRun::refuse(const shoal_record& record, std::uint64_t tag, Dead
                              std::string_view why) {
   running_->partition->shard().begin(ctx_.turn, input_of(record, tag));
   return ctx_.turn.refuse(reason, why);
+}
+
+std::optional<std::int64_t> RecordRun::next_timestamp_ms(const LanePartition& partition) const {
+  if (paused() != &partition.shard()) return std::nullopt;
+  const bool is_joined = std::ranges::count(running_->joined.inputs, &partition, &JoinInput::partition) > 0;
+  if (running_->partition != &partition && !is_joined) return std::nullopt;
+  return running_->records[running_->next].timestamp_ms;
 }
 
 void RecordRun::abandon(const Shard& shard) {

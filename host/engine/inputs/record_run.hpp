@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "host/engine/inputs/forward_sender.hpp"
 #include "host/engine/inputs/lane_sources.hpp"
 #include "host/engine/inputs/lookahead.hpp"
 #include "host/engine/inputs/preparation_run.hpp"
@@ -30,8 +31,8 @@ class RecordRun {
   void tick() { preparations_.tick(sources_); }
   // Returns the shard whose batch is paused by back-pressure or by the end of its time slice, or null.
   const Shard* paused() const { return running_ ? &running_->partition->shard() : nullptr; }
-  // The timestamp of that batch's next record. Requires: a batch is paused.
-  std::int64_t next_timestamp_ms() const { return running_->records[running_->next].timestamp_ms; }
+  // Returns the timestamp of that batch's next record, if the batch may have more of the partition's.
+  std::optional<std::int64_t> next_timestamp_ms(const LanePartition& partition) const;
   // Abandons the paused batch if it belongs to this shard. The batch's unprocessed records will be consumed
   // again.
   void abandon(const Shard& shard);
@@ -81,7 +82,6 @@ class RecordRun {
   bool prepare(shoal_record& record, Heading& heading, std::uint64_t tag, TurnResult& result);
   TurnResult judge_time(shoal_record& record, std::uint64_t tag, const TurnResult& prepared);
   bool forward(const shoal_record& record, std::uint64_t hash);
-  void send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver);
   void reject(const shoal_record& record, std::uint64_t hash, TurnResult result);
   void wait_before(const shoal_record& record, std::string_view why);
   void rewind_batch();
@@ -96,9 +96,9 @@ class RecordRun {
   Outflow& outflow_;
   LaneSources& sources_;
   PreparationRun preparations_{ctx_};
+  ForwardSender forwards_{ctx_, sources_};
   std::size_t next_reader_ = 0;
   std::optional<Running> running_;
-  std::string forward_body_;                                  // a reused buffer
   std::vector<std::uint64_t> hashes_;                         // the hashes of the batch's keys
   std::vector<const modules::MessageType*> joined_messages_;  // by input; invalid while the batch is paused
 };

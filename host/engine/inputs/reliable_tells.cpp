@@ -217,8 +217,10 @@ void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
   if (shard == nullptr || !shard->is_open()) return;
   TellMark mark = acknowledgement.tell_mark();
   const Catalogue::Entry& receiver = ctx_.catalogue.at(mark.peer_type);
-  const TellTarget target{number_of_sink(mark.is_forward ? forward_type : receiver.type->log_name),
-                          mark.peer_shard};
+  const auto found = mark.is_forward ? shard->tells().windows().forward_target(mark)
+                                     : TellTarget{number_of_sink(receiver.type->log_name), mark.peer_shard};
+  if (!found) return;
+  const TellTarget target = *found;
   if (acknowledgement.body().size > 0) [[unlikely]]
     log_failed_tells(ctx_, *shard, target, to_view(acknowledgement.body()), mark);
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();

@@ -100,6 +100,13 @@ constexpr bool stays_behind_messages(EnvelopeKind kind) {
   return kind < EnvelopeKind::reply || kind == EnvelopeKind::flush || kind == EnvelopeKind::leave_flush;
 }
 
+// Why a shard does not finish the records that one partition has forwarded to it (see ../forwarding.md).
+enum class ForwardWait : std::uint8_t {
+  none,
+  gated,    // they wait for older records
+  stashed,  // its entities have stashed input, which may wait for newer records
+};
+
 // The sequence information of a reliable tell, or of an acknowledgement of such tells.
 struct TellMark {
   std::uint32_t source = 0;  // the id under which the receiver's log tracks the sender
@@ -114,10 +121,10 @@ struct TellMark {
   // How many hops the sending shard is from a receiver that is not blocked by back-pressure. This serves to
   // detect deadlocks; see TellWindows::distance.
   std::uint8_t distance = 0;
-  bool is_volatile = false;          // the sender of the tells has no log
-  std::uint16_t sender_id_size = 0;  // set by the envelope
-  bool is_forward = false;           // the tells carry forwarded Kafka records (see ../forwarding.md)
-  bool is_gated = false;  // in an acknowledgement, says that the next records wait at the receiver's gate
+  bool is_volatile = false;              // the sender of the tells has no log
+  std::uint16_t sender_id_size = 0;      // set by the envelope
+  bool is_forward = false;               // the tells carry forwarded Kafka records (see ../forwarding.md)
+  ForwardWait wait = ForwardWait::none;  // in an acknowledgement of such tells
 };
 
 // The request id that the host gives an ask to a durable type, so that the host can retry the ask. The scheme

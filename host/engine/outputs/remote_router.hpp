@@ -67,6 +67,7 @@ class RemoteRouter {
   }
   std::vector<Refusal> take_refused() { return std::exchange(refused_, {}); }
   void broadcast(std::span<const WatermarkReport> reports) { queues_.broadcast(reports); }
+  void broadcast(std::span<const Frontier> frontiers) { queues_.broadcast(frontiers); }
   std::int64_t peer_count() const { return std::ssize(members_.reachable()); }
 
   // --- Receiving

@@ -1,7 +1,8 @@
 #pragma once
 // RetainedOutputs keeps the outputs of consumed Kafka records that could not be sent and that no log holds,
 // and retries them. Such a record stays unfinished meanwhile. Each output is charged to its record's
-// partition (see LanePartition::retain).
+// partition (see LanePartition::retain). It also keeps the emits that no input waits for, while their topic's
+// retention would delete them.
 //
 // An instance is owned by the lane's OutputSender. [lane]
 
@@ -22,7 +23,7 @@ class RetainedOutputs {
 
   explicit RetainedOutputs(LaneContext& ctx) : ctx_(ctx) {}
 
-  // Requires: the tag includes the output, and its origin is an open partition.
+  // Requires: the tag includes the output, and its origin is an open partition, or none for a held emit.
   void add(std::uint64_t tag, kafka::RecordCopy record, Failure failure);
   // Adds the outputs that are due to the lane's outbox, and reports dead letters that keep failing. Call it
   // at each periodic tick.

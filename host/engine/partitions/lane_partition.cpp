@@ -27,6 +27,7 @@ Blockers LanePartition::blockers(const SourcePlan& source) const {
     found.add(Blocker::store_reads_full);
   if (!is_assigned() || claim_ == Claim::revoked) found.add(Blocker::unassigned);
   if (shard_->outstanding_bytes() >= source.waiting_bytes_max) found.add(Blocker::outstanding_full);
+  if (awaits_receivers(source)) found.add(Blocker::tell_window_full);
   if (ledger_.window() >= source.in_flight_records_max) found.add(Blocker::in_flight_full);
   if (retained_memory() >= source.waiting_bytes_max || retained_bytes_ >= partition_retained_bytes_max)
     found.add(Blocker::retained_full);
@@ -89,12 +90,15 @@ bool LanePartition::begin(const SourcePlan& source) {
 
 void LanePartition::consumed(const shoal_record& last, std::size_t records) {
   count(counters().in, records);
+  order_.forwards_own = order_.reads_ahead || own_window() != nullptr;
+  order_.unread_until_ms = limit_before(last.timestamp_ms);
   set_position(Offset{last.offset + 1});
   counters().last_timestamp.store(last.timestamp_ms, std::memory_order_relaxed);
 }
 
 void LanePartition::give_back(Offset first, std::size_t records) {
   set_position(first);
+  order_.unread_until_ms = admits_none;
   counters().in.fetch_sub(records, std::memory_order_release);
 }
 
@@ -111,6 +115,7 @@ void LanePartition::restart_at(Offset at, const std::optional<RecordMark>& last)
   set_proof(last);
   forget_unfinished(at);
   position_ = at;
+  order_.restart();
   plan_.needs_start = false;
 }
 
@@ -206,6 +211,33 @@ void LanePartition::commit_failed() {
 void LanePartition::committed_last(Offset next) {
   requested_ = confirmed_ = next;
   counters().committed.store(next.value, std::memory_order_relaxed);
+}
+
+// --- Forwarding
+
+const TellWindows::Window* LanePartition::own_window() const {
+  if (forward_bytes() == 0) return nullptr;
+  const TellWindows& windows = shard_->tells().windows();
+  for (const std::string_view type : {shared_forward_type, std::string_view(forward_type_)}) {
+    const TellWindows::Window* window = windows.find_forward(type, shard_->id());
+    if (window == nullptr || window->queue.empty()) continue;
+    const TellMark mark{.source = window->source, .peer_shard = shard_->id()};
+    if (std::cmp_less(shard_->tells().arrivals().low_of(mark).value, window->next())) return window;
+  }
+  return nullptr;
+}
+
+// After a recovery, it has to consume its unfinished records again, which the forwarded ones may wait for.
+bool LanePartition::awaits_receivers(const SourcePlan& source) const {
+  const std::size_t bytes = forward_bytes();
+  if (bytes == 0 || is_replaying()) return false;
+  if (bytes >= std::min(source.waiting_bytes_max, forward_bytes_max)) return true;
+  if (!order_.reads_ahead) return own_window() != nullptr;
+  if (shard_->tells().windows().shared_forward_bytes() == 0) return false;
+  // Partitions that read ahead would put their records into the shared windows in any order.
+  bool can_drain = false;
+  for_each_window([&can_drain](const auto& window) { can_drain |= window.wait != ForwardWait::stashed; });
+  return can_drain;
 }
 
 // --- Event time

@@ -3,6 +3,7 @@
 // transitions below, which also publish the partition's counters. It does no I/O: its SourceReader, which
 // owns it, calls the consumer. [lane]
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -12,6 +13,7 @@
 
 #include "host/engine/entities/shard.hpp"
 #include "host/engine/partitions/input_time.hpp"
+#include "host/engine/partitions/partition_order.hpp"
 #include "host/engine/partitions/source_plan.hpp"
 #include "host/engine/partitions/topic_proof.hpp"
 #include "host/engine/shard_tables/offset_ledger.hpp"
@@ -91,6 +93,7 @@ class LanePartition {
   std::uint32_t source_number() const { return source_number_; }
   // A durable shard's log may already cover records below this offset.
   Offset replayed_up_to() const { return replayed_up_to_; }
+  bool is_replaying() const { return position_ < replayed_up_to_; }
   // Whether all records that existed when this lane first fetched the partition have finished.
   bool has_caught_up() const {
     return first_end_ && counters().before_forwards(ledger_.committable().value) >= first_end_->value;
@@ -223,6 +226,26 @@ class LanePartition {
   // --- Joins
   Join join() const { return join_; }
   void set_join(Join join) { join_ = join; }
+  // Whether ShardJoins takes its records now.
+  bool is_joined() const { return join_ != Join::none && !order_.reads_ahead; }
+  // Records may be consumed up to this timestamp.
+  std::int64_t readable_until_ms() const { return std::min(admitted_until_ms(), order_.until_ms); }
+
+  // --- Forwarding (see ../forwarding.md)
+  PartitionOrder& order() { return order_; }
+  const PartitionOrder& order() const { return order_; }
+  // The type that its windows name, and their size.
+  const std::string& forward_type() const { return forward_type_; }
+  std::size_t forward_bytes() const { return shard_->tells().windows().forward_bytes(forward_type_); }
+  // Calls `visit(const TellWindows::Window&)` for each window that may have its records.
+  template <class Visit>
+  void for_each_window(Visit&& visit) const {
+    shard_->tells().windows().for_each_forward(forward_type_, visit);
+  }
+  // Returns its window to its own shard, if that has records that have not finished.
+  const TellWindows::Window* own_window() const;
+  // Whether it cannot be read until some of its forwarded records have finished.
+  bool awaits_receivers(const SourcePlan& source) const;
 
   // --- Event time (see ../partition_watermarks.md)
   // Null unless the source has event time, and the partition has started.
@@ -259,6 +282,8 @@ class LanePartition {
   Offset position_ = plan_.start;
   std::uint64_t origin_ = 0;
   std::uint32_t source_number_;
+  std::string forward_type_ = forward_type_of(source_number_, plan_.partition);
+  PartitionOrder order_;
   Offset replayed_up_to_{0};
   std::optional<Offset> end_;
   std::optional<Offset> first_end_;  // the first high watermark that this lane has seen

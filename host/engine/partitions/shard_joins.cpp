@@ -23,18 +23,23 @@ bool is_worth_awaiting(const JoinInput& input, Blockers blocked) {
 
 }  // namespace
 
-void ShardJoins::set(const Shard& shard, std::vector<JoinInput> inputs) {
+void ShardJoins::set(const Shard& shard, std::vector<JoinInput> inputs, Scope scope) {
   if (std::erase_if(joins_, [&shard](const Join& join) { return join.shard == &shard; }) > 0) next_join_ = 0;
-  if (resuming_ == &shard) resuming_ = nullptr;
-  for (const JoinInput& input : inputs)
-    input.partition->set_join(inputs.size() > 1 ? Joining::joined : Joining::none);
-  if (inputs.size() < 2) return;
+  resuming_ = nullptr;
   // This breaks ties between timestamps, regardless of the order in which the sources were opened.
   std::ranges::sort(inputs, {}, [](const JoinInput& input) {
     return std::tie(input.partition->plan().topic, input.partition->plan().partition,
                     input.reader->plan().name);
   });
-  joins_.push_back({&shard, std::move(inputs)});
+  for (auto first = inputs.begin(); first != inputs.end();) {
+    const auto last = std::find_if(first, inputs.end(), [&](const JoinInput& input) {
+      return scope == Scope::each_topic && input.partition->plan().topic != first->partition->plan().topic;
+    });
+    const bool is_join = last - first > 1;
+    if (is_join) joins_.push_back({&shard, {first, last}});
+    for (; first != last; ++first) first->partition->set_join(is_join ? Joining::joined : Joining::none);
+  }
+  if (joins_.empty()) return;
   order_.resize(SourceReader::batch_records_max);
   records_.resize(order_.size());
   places_.resize(order_.size());
@@ -49,8 +54,11 @@ std::optional<ShardJoins::Batch> ShardJoins::take() {
   return std::nullopt;
 }
 
-std::optional<ShardJoins::Batch> ShardJoins::take_from(const Shard& shard) {
-  const auto join = std::ranges::find(joins_, &shard, &Join::shard);
+std::optional<ShardJoins::Batch> ShardJoins::take_from(const LanePartition& partition) {
+  const auto join = std::ranges::find_if(joins_, [&partition](const Join& one) {
+    return one.shard == &partition.shard() &&
+           std::ranges::count(one.inputs, &partition, &JoinInput::partition) > 0;
+  });
   return join == joins_.end() ? std::nullopt : take_from(*join);
 }
 
@@ -62,20 +70,25 @@ std::optional<ShardJoins::Batch> ShardJoins::take_from(Join& join) {
 }
 
 void ShardJoins::preview(const Join& join) {
-  if (resuming_ == join.shard) resuming_ = nullptr;
+  if (resuming_ == &join) resuming_ = nullptr;
   previews_.clear();
   for (const JoinInput& input : join.inputs) {
     LanePartition& partition = *input.partition;
+    if (!partition.is_joined()) {
+      partition.set_join(Joining::joined);
+      previews_.emplace_back();
+      continue;
+    }
     const Blockers blocked = input.reader->blockers(partition);
     const bool is_suspended = blocked.empty() && input.reader->is_suspended(partition);
-    if (is_suspended && resuming_ == nullptr) resuming_ = join.shard;
-    const bool is_postponed = is_suspended && resuming_ != join.shard;
+    if (is_suspended && resuming_ == nullptr) resuming_ = &join;
+    const bool is_postponed = is_suspended && resuming_ != &join;
     kafka::Preview next;
     if (blocked.empty() && !is_postponed) next = input.reader->peek(partition);
     partition.set_join(is_postponed || !next.timestamps_ms.empty() ? Joining::yielding : Joining::joined);
     previews_.push_back({next.timestamps_ms,
                          next.timestamps_ms.empty() && !next.is_at_end && is_worth_awaiting(input, blocked),
-                         partition.admitted_until_ms()});
+                         partition.readable_until_ms()});
   }
 }
 

@@ -31,15 +31,17 @@ class ShardJoins {
     std::span<const std::uint32_t> order;  // for each record, the index of its input
   };
 
-  // Sets all partitions that feed the shard. Fewer than two are no join.
-  void set(const Shard& shard, std::vector<JoinInput> inputs);
+  enum class Scope : std::uint8_t { all_topics, each_topic };
+
+  // Sets all partitions that feed the shard. Fewer than two in one scope are no join.
+  void set(const Shard& shard, std::vector<JoinInput> inputs, Scope scope);
   bool empty() const { return joins_.empty(); }
 
   // Returns the next batch, round-robin, or nullopt if no join may run a record.
   // Requires: no batch of any reader is out.
   std::optional<Batch> take();
-  // Likewise, but only from the join of this shard.
-  std::optional<Batch> take_from(const Shard& shard);
+  // Likewise, but only from the join of this partition.
+  std::optional<Batch> take_from(const LanePartition& partition);
   void release();
 
  private:
@@ -54,7 +56,7 @@ class ShardJoins {
 
   std::vector<Join> joins_;
   std::size_t next_join_ = 0;
-  const Shard* resuming_ = nullptr;  // the only shard that may ask for its suspended partitions
+  const Join* resuming_ = nullptr;  // the only join that may ask for its suspended partitions
   // The remaining members describe the current batch.
   std::vector<MergeInput> previews_;
   std::vector<JoinInput> inputs_;

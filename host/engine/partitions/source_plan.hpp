@@ -44,8 +44,7 @@ struct SourcePlan {
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
-  // Whether a forwarded record waits for the older records in its receiver's own partitions.
-  bool is_gated = false;
+  bool watches_order = false;    // see SourceOutline
   bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
   bool is_held = false;          // if true, nothing is read before `resume`
   bool is_paused = false;        // an operator has paused the source
@@ -84,7 +83,14 @@ struct SourceOutline {
   std::string offsets_name{};                               // see config::Source
   bool is_partial = false;                                  // the source reads only some partitions
   bool starts_at_end = false;                               // it has start = "latest"
-  // Overrides the plan's value, because the default changes when another source makes the type a join.
+  // All its partitions, on whichever host they are read.
+  std::shared_ptr<const std::vector<PartitionPlan>> partitions =
+      std::make_shared<std::vector<PartitionPlan>>();
+  bool is_starting = false;        // it is held until its type, and the type's other sources, have opened
+  bool expects_misplaced = false;  // it forwards, and its settings or its topics show that it will have to
+  bool scatters_keys = false;      // a key's partition says nothing about its shard
+  bool watches_order = false;      // OrderWatch follows its records
+  // Overrides the plan's value, because the default of a join changes with the cluster's version.
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
   config::SourceTime time{};
   // With event time, the steady time at which `partition_counts` were last known to be current.

@@ -62,7 +62,7 @@ std::optional<SourceReader::Batch> SourceReader::take() {
   for (std::size_t tried = 0; tried < partitions_.size(); ++tried) {
     LanePartition& partition = *partitions_[next_partition_];
     next_partition_ = next_partition_ + 1 == partitions_.size() ? 0 : next_partition_ + 1;
-    if (partition.join() != LanePartition::Join::none) continue;
+    if (partition.is_joined()) continue;
     if (const auto batch = take_from(partition)) return batch;
   }
   return std::nullopt;
@@ -71,7 +71,7 @@ std::optional<SourceReader::Batch> SourceReader::take() {
 std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition,
                                                            std::size_t records_max) {
   if (!blockers(partition).empty()) return std::nullopt;
-  if (const std::int64_t until_ms = partition.admitted_until_ms(); until_ms != INT64_MAX) [[unlikely]] {
+  if (const std::int64_t until_ms = partition.readable_until_ms(); until_ms != INT64_MAX) [[unlikely]] {
     const auto next = consumer_->peek(partition.slot()).timestamps_ms;
     const auto later = std::ranges::find_if(next, [until_ms](std::int64_t ms) { return ms > until_ms; });
     records_max = std::min(records_max, static_cast<std::size_t>(later - next.begin()));

@@ -49,7 +49,10 @@ class SourceReader {
   // Null if the source's records run as they are.
   RecordPreparer* preparer() const { return preparer_.get(); }
   void set_preparer(std::shared_ptr<RecordPreparer> preparer) { preparer_ = std::move(preparer); }
-  void follow(const SourceOutline& outline) { plan_.misplaced = outline.misplaced; }
+  void follow(const SourceOutline& outline) {
+    plan_.misplaced = outline.misplaced;
+    plan_.watches_order = outline.watches_order;
+  }
   std::vector<std::unique_ptr<LanePartition>>& partitions() { return partitions_; }
 
   // Returns the next batch, round-robin, or nullopt if no partition has both records and capacity. It

@@ -90,7 +90,8 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
   return sent;
 }
 
-void HostQueues::broadcast(std::span<const WatermarkReport> reports) {
+template <class Report>
+void HostQueues::broadcast(std::span<const Report> reports) {
   while (!reports.empty()) {
     writer_.begin(0);
     for (; !reports.empty() && writer_.bytes().size() < section_bytes; reports = reports.subspan(1))
@@ -101,6 +102,9 @@ void HostQueues::broadcast(std::span<const WatermarkReport> reports) {
     }
   }
 }
+
+template void HostQueues::broadcast(std::span<const WatermarkReport>);
+template void HostQueues::broadcast(std::span<const Frontier>);
 
 // Writes envelopes until the section is full or `bytes_max` is reached. Returns the offset of the remainder.
 [[gnu::flatten]] std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {

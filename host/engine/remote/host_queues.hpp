@@ -60,7 +60,8 @@ class HostQueues {
   // Whether the host has consumed all messages that were sent to it.
   bool has_taken_sent(HostIndex host) { return queue_of(host).sent_bytes == 0; }
   // Sends the reports to all reachable members at once. They are dropped for a member whose link is full.
-  void broadcast(std::span<const WatermarkReport> reports);
+  template <class Report>
+  void broadcast(std::span<const Report> reports);
   // Whether data is waiting for the transport, which does not signal when it has capacity again.
   bool needs_retry() const;
 

@@ -25,6 +25,8 @@ constexpr std::size_t entry_numbers_bytes_max = 256;
 constexpr std::uint8_t credit_kind = 12;
 static_assert(static_cast<std::uint8_t>(EnvelopeKind::forwarded) + 1 == credit_kind);
 constexpr std::uint8_t watermarks_kind = 13;
+constexpr std::uint8_t frontier_kind = 14;
+constexpr std::size_t frontier_sent_bytes_max = 20;  // for each Frontier::Sent
 
 constexpr std::uint32_t only_if_active_bit = 1;
 constexpr std::uint32_t from_host_bit = 2;
@@ -51,7 +53,7 @@ void put_tell_mark(journal::FieldWriter& fields, const TellMark& mark) {
   fields.put(mark.peer_type.value);
   fields.put(mark.peer_shard.value);
   fields.put((mark.again ? 1U : 0U) | (mark.is_volatile ? 2U : 0U) | (mark.is_forward ? 4U : 0U) |
-             (mark.is_gated ? 8U : 0U));
+             (mark.wait == ForwardWait::gated ? 8U : 0U) | (mark.wait == ForwardWait::stashed ? 16U : 0U));
   fields.put(mark.number);
   fields.put(mark.first_pending);
   fields.put(mark.distance);
@@ -66,7 +68,8 @@ TellMark take_tell_mark(journal::FieldReader& fields) {
   mark.again = (flags & 1U) != 0;
   mark.is_volatile = (flags & 2U) != 0;
   mark.is_forward = (flags & 4U) != 0;
-  mark.is_gated = (flags & 8U) != 0;
+  if ((flags & 8U) != 0) mark.wait = ForwardWait::gated;
+  if ((flags & 16U) != 0) mark.wait = ForwardWait::stashed;
   mark.number = fields.number();
   mark.first_pending = fields.number();
   mark.distance = fields.number_of<std::uint8_t>();
@@ -101,6 +104,27 @@ std::optional<WatermarkReport> read_report(std::string_view bytes) {
   const bool is_valid = fields.ok() && std::min(marks.partitions_ms, marks.output_ms) >= no_watermark &&
                         marks.output_ms <= marks.input_ms;
   return is_valid ? std::optional(report) : std::nullopt;
+}
+
+std::optional<Frontier> read_frontier(std::string_view bytes) {
+  journal::FieldReader fields(bytes);
+  Frontier frontier{TypeNumber{fields.number_of<std::uint32_t>()},
+                    fields.number_of<std::uint32_t>(),
+                    Partition{static_cast<std::int32_t>(fields.number_of<std::uint32_t>())},
+                    fields.number() != 0,
+                    fields.signed_number(),
+                    fields.signed_number(),
+                    Offset{fields.signed_number()},
+                    fields.signed_number()};
+  for (std::size_t left = fields.count(); left > 0 && fields.ok(); --left) {
+    frontier.sent.push_back(
+        {ShardId{fields.number_of<std::uint32_t>()}, fields.number_of<std::uint32_t>(), fields.number()});
+  }
+  const bool is_valid =
+      fields.ok() && frontier.partition.value >= 0 &&
+      std::min({frontier.until_ms, frontier.silent_until_ms, frontier.gated_ms}) >= admits_none &&
+      std::ranges::is_sorted(frontier.sent);
+  return is_valid ? std::optional(std::move(frontier)) : std::nullopt;
 }
 
 bool has_what_its_kind_needs(const EnvelopeParts& parts) {
@@ -219,6 +243,26 @@ void SectionWriter::add(const WatermarkReport& report) {
   end_entry(fields.end());
 }
 
+void SectionWriter::add(const Frontier& frontier) {
+  char* const first = begin_entry(frontier.sent.size() * frontier_sent_bytes_max);
+  first[-1] = static_cast<char>(frontier_kind);
+  journal::FieldWriter fields(first);
+  fields.put(frontier.type.value);
+  fields.put(frontier.source_number);
+  fields.put(static_cast<std::uint32_t>(frontier.partition.value));
+  fields.put(frontier.has_failed ? 1U : 0U);
+  for (const std::int64_t number :
+       {frontier.until_ms, frontier.silent_until_ms, frontier.position.value, frontier.gated_ms})
+    journal::put_signed(fields, number);
+  fields.put(frontier.sent.size());
+  for (const Frontier::Sent& sent : frontier.sent) {
+    fields.put(sent.receiver.value);
+    fields.put(sent.sender);
+    fields.put(sent.end);
+  }
+  end_entry(fields.end());
+}
+
 Result<SectionReader> SectionReader::open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns) {
   if (bytes.size() < section_header_bytes) return unreadable("a section is truncated");
   if (const auto version = journal::load<std::uint8_t>(bytes.data()); version != section_version) {
@@ -242,10 +286,14 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
     const auto kind = journal::load<std::uint8_t>(rest_.data() + entry_header_bytes - 1);
     const std::string_view bytes = rest_.substr(entry_header_bytes, size - entry_header_bytes);
     rest_.remove_prefix(size);
-    if (kind > watermarks_kind) continue;
+    if (kind > frontier_kind) continue;
     entry.is_credit = kind == credit_kind;
     entry.report.reset();
-    if (kind == watermarks_kind) {
+    entry.frontier.reset();
+    if (kind == frontier_kind) {
+      entry.frontier = read_frontier(bytes);
+      if (entry.frontier) return true;
+    } else if (kind == watermarks_kind) {
       entry.report = read_report(bytes);
       if (entry.report) return true;
     } else if (entry.is_credit) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "host/engine/messages/envelope.hpp"
+#include "host/engine/messages/frontier.hpp"
 #include "host/engine/messages/hosts.hpp"
 #include "host/engine/messages/message_batch.hpp"
 #include "host/engine/messages/watermark_report.hpp"
@@ -28,6 +29,7 @@ class SectionWriter {
   void add(const Envelope& envelope);
   void add(std::uint16_t to_lane, const Credit& credit);
   void add(const WatermarkReport& report);
+  void add(const Frontier& frontier);
 
   // The result is valid until the next call of any method.
   std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
@@ -60,7 +62,9 @@ struct SectionEntry {
   DecisionStamp decision = 0;
   TellMark tell;
   AskId ask_id;
-  std::optional<WatermarkReport> report;  // if it is set, the entry is neither a credit nor an envelope
+  // If one of these is set, the entry is neither a credit nor an envelope.
+  std::optional<WatermarkReport> report;
+  std::optional<Frontier> frontier;
 };
 
 // Decodes a section from another host. The reader checks sizes, ranges and the required fields of each

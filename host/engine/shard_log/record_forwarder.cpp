@@ -2,8 +2,8 @@
 
 namespace shoal::engine {
 
-TellMark RecordForwarder::stage(const Turn& turn, const shoal_record& record, ShardId receiver,
-                                const StoredTell& tell) const {
+TellMark RecordForwarder::stage(const Turn& turn, const shoal_record& record, std::string_view type,
+                                ShardId receiver, const StoredTell& tell) const {
   NextRecord& next = needs_.next;
   const std::size_t bytes = tell.id.size() + tell.body.value_or("").size();
   // A large tell has its log record to itself, because even unlogged positions might not fit beside it.
@@ -14,7 +14,7 @@ TellMark RecordForwarder::stage(const Turn& turn, const shoal_record& record, Sh
   const DurableTurn::SourceMark& source = needs_.turn->source();
   needs_.positions.stage(source, record);
   const TellMark mark = needs_.tells.collect_forward(
-      turn, receiver, tell, forward_cause(source.source, Partition{record.partition}));
+      turn, type, receiver, tell, forward_cause(source.source, Partition{record.partition}));
   if (is_large) needs_.recorder.append_staged();
   return mark;
 }

@@ -5,6 +5,7 @@
 // An instance is owned by the shard's journal. [lane]
 
 #include <cstddef>
+#include <string_view>
 
 #include "host/engine/shard_log/next_record.hpp"
 #include "host/engine/shard_log/recorder.hpp"
@@ -27,8 +28,9 @@ class RecordForwarder {
   // The limit for a tell's id and body. It leaves most of the log's headroom for the record's dead letter.
   std::size_t bytes_max() const { return needs_.next.log().turn_bytes_max() + needs_.next.bytes_max() / 128; }
   // Stages the record's position and its tell, and returns the mark with which the caller sends the tell
-  // after the commit. See Positions::stage for how long `record` must live.
-  TellMark stage(const Turn& turn, const shoal_record& record, ShardId receiver,
+  // after the commit. See Positions::stage for how long `record` must live. `type` is the
+  // `forward_type_of` its partition.
+  TellMark stage(const Turn& turn, const shoal_record& record, std::string_view type, ShardId receiver,
                  const StoredTell& tell) const;
 
  private:

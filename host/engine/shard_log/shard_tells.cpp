@@ -66,9 +66,11 @@ std::uint32_t ShardTells::collect(Turn& turn) {
   return count;
 }
 
-TellMark ShardTells::collect_forward(const Turn& turn, ShardId receiver, const StoredTell& tell,
-                                     std::uint64_t cause) {
-  TellWindows::Window& window = windows_.window_of(forward_type, receiver, turn.abi()->now_ns / ns_per_ms);
+// A partition keeps to the shared windows while they have records, which its later ones must not overtake.
+TellMark ShardTells::collect_forward(const Turn& turn, std::string_view type, ShardId receiver,
+                                     const StoredTell& tell, std::uint64_t cause) {
+  if (!are_forwards_merged() || windows_.shared_forward_bytes() > 0) type = shared_forward_type;
+  TellWindows::Window& window = windows_.window_of(type, receiver, turn.abi()->now_ns / ns_per_ms);
   windows_.add(window, tell, turn.steady_now_ns(), cause);
   stage_last(window);
   return {.source = window.source,
@@ -89,7 +91,7 @@ void ShardTells::collect_readdressed(const Turn& turn, std::string_view type, Sh
 void ShardTells::recover_forwards(Placement& placement) {
   for (const auto& [target, window] : windows_.all()) {
     if (!window.forwards()) continue;
-    TellQueue& queue = windows_.window_of(forward_type, window.shard, window.began_ms).queue;
+    TellQueue& queue = windows_.window_of(window.type, window.shard, window.began_ms).queue;
     for (std::size_t index = 0; index < queue.size(); ++index) {
       const StoredTell tell = queue.at(index);
       const ForwardedRecord forwarded(tell.body.value_or(""));

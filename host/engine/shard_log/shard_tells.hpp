@@ -80,8 +80,10 @@ class ShardTells {
   // Gives a sequence number to each reliable tell that a successful turn has sent, keeps a copy for
   // retransmission, and stages the tell for the next log record. Returns how many tells there were.
   std::uint32_t collect(Turn& turn);
-  // Does the same for a forwarded record, and returns its mark. `cause` is its `forward_cause`.
-  TellMark collect_forward(const Turn& turn, ShardId receiver, const StoredTell& tell, std::uint64_t cause);
+  // Does the same for a forwarded record, and returns its mark. `type` and `cause` are the
+  // `forward_type_of` and the `forward_cause` of its partition.
+  TellMark collect_forward(const Turn& turn, std::string_view type, ShardId receiver, const StoredTell& tell,
+                           std::uint64_t cause);
   // Does the same for a logged tell that has to go to another shard. It is sent only as a retransmission.
   void collect_readdressed(const Turn& turn, std::string_view type, ShardId receiver, const StoredTell& tell);
   // Restores the causes of the forwarded records after a recovery, and places their ids again.

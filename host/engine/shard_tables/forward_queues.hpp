@@ -1,6 +1,6 @@
 #pragma once
 // ForwardQueues holds the forwarded records that a shard has accepted but not started, in one queue for each
-// sending shard (see ../forwarding.md). They are not acknowledged, so the queues need not survive a crash.
+// window that sends them (see ../forwarding.md). They are not acknowledged, so they need not survive a crash.
 //
 // When the queues are full, a record is refused if its sender's queue exceeds its share. The sender is asked
 // to retransmit it once that queue has drained. The object does no I/O, and is owned by the shard. [lane]
@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "host/engine/messages/envelope.hpp"
@@ -23,26 +24,27 @@ class ForwardQueues {
     bool empty() const { return older.empty(); }
     std::size_t bytes() const { return older.bytes() - front_at + newer.bytes(); }
     const Envelope& front() const { return older.at(front_at); }
+    // The records are at the byte offsets from `front_at` to `end`. Popping others does not move a record.
+    std::size_t end() const { return older.bytes() + newer.bytes(); }
+    const Envelope& at(std::size_t offset) const {
+      return offset < older.bytes() ? older.at(offset) : newer.at(offset - older.bytes());
+    }
 
     EnvelopeBuffer older;
     EnvelopeBuffer newer;
     std::size_t front_at = 0;
-    bool lacks_records = false;      // later records were refused or lost
-    bool is_gated = false;           // the gate has stopped the first record
-    bool is_idle = false;            // nothing was added since the last `free_idle`
-    std::int64_t notice_due_ns = 0;  // when the sender is told again that the queue is gated
+    bool lacks_records = false;                  // later records were refused or lost
+    bool is_idle = false;                        // nothing was added since the last `free_idle`
+    bool has_moved = false;                      // a record was popped since the last tick
+    bool was_refused = false;                    // the first record has found its entity's mailbox full
+    ForwardWait wait = ForwardWait::none;        // as of the last merge
+    std::optional<std::uint64_t> awaited;        // the `forward_cause` of the partition for which it is gated
+    std::optional<std::int64_t> gated_since_ns;  // set at a tick, if it is gated and has not moved
   };
   using Queues = std::map<std::pair<std::uint32_t, ShardId>, Queue>;  // by TellMark::source and sender
 
   bool empty() const { return bytes_ == 0; }
   Queues& all() { return queues_; }
-  // Returns the queues in turn. Requires: there is one.
-  Queue& next() {
-    auto found = queues_.upper_bound(last_);
-    if (found == queues_.end()) found = queues_.begin();
-    last_ = found->first;
-    return found->second;
-  }
 
   // Returns false if the record is refused.
   bool push(const Envelope& tell) {
@@ -65,6 +67,7 @@ class ForwardQueues {
   void pop(Queue& queue) {
     bytes_ -= queue.front().size();
     queue.front_at += queue.front().size();
+    queue.has_moved = true;
     if (queue.front_at < queue.older.bytes()) return;
     queue.older.clear();
     queue.front_at = 0;
@@ -82,7 +85,6 @@ class ForwardQueues {
 
  private:
   Queues queues_;
-  Queues::key_type last_;
   std::size_t bytes_ = 0;
 };
 

@@ -31,6 +31,12 @@ void TellArrivals::taken(const TellMark& tell) {
   sender.was_refused = false;
 }
 
+std::uint64_t TellArrivals::next_from(std::uint32_t source, ShardId sender) const {
+  const Key key{source, Partition{static_cast<std::int32_t>(sender.value)}};
+  const auto known = senders_.find(key);
+  return std::max(known == senders_.end() ? 0 : known->second.next, finished_below(key));
+}
+
 void TellArrivals::refused(const TellMark& tell) { sender_of(tell).was_refused = true; }
 
 bool TellArrivals::notify_refused() {
@@ -49,8 +55,7 @@ bool TellArrivals::notify_all() {
 bool TellArrivals::has_waiting_senders() const {
   return std::ranges::any_of(senders_, [this](const auto& one) {
     const auto& [key, sender] = one;
-    const auto* position = positions_.find(key.source, key.partition);
-    return sender.was_refused || std::cmp_less(position == nullptr ? 0 : position->low.value, sender.next);
+    return sender.was_refused || finished_below(key) < sender.next;
   });
 }
 

@@ -54,9 +54,12 @@ class TellArrivals {
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_ack_due = true; }
   // Asks one sender to retransmit its unacknowledged tells.
   void want_again(const TellMark& tell) { sender_of(tell).wants_again = sender_of(tell).is_ack_due = true; }
-  // These two functions set TellMark::is_gated in the acknowledgements to the sender.
-  void gate_closed(const TellMark& tell) { sender_of(tell).is_gated = sender_of(tell).is_ack_due = true; }
-  void gate_opened(const TellMark& tell) { sender_of(tell).is_gated = false; }
+  // Returns the number of the next tell that is expected from a shard with a log.
+  std::uint64_t next_from(std::uint32_t source, ShardId sender) const;
+  // Sets TellMark::wait for the senders of unfinished forwarded records, to `wait_of(source, ShardId)`.
+  // Returns true if that has scheduled an acknowledgement, as each change does, and with `repeats` each wait.
+  template <class WaitOf>
+  bool note_waits(WaitOf&& wait_of, bool repeats);
   // Asks the senders to retransmit the refused tells; call it when there may be capacity again. Returns true
   // if any tells were refused.
   bool want_refused();
@@ -104,9 +107,13 @@ class TellArrivals {
     bool was_refused = false;
     bool wants_again = false;
     bool forwards = false;
-    bool is_gated = false;
+    ForwardWait wait = ForwardWait::none;
   };
 
+  std::uint64_t finished_below(const Key& key) const {
+    const auto* position = positions_.find(key.source, key.partition);
+    return position == nullptr ? 0 : static_cast<std::uint64_t>(position->low.value);
+  }
   // Tells arrive in runs from one sender, so a run needs only one search.
   Sender& sender_of(const TellMark& tell) {
     const Key key{tell.source, partition_of(tell)};
@@ -118,6 +125,21 @@ class TellArrivals {
   std::map<Key, Sender> senders_;
   std::pair<const Key, Sender>* recent_ = nullptr;  // the result of the last search
 };
+
+template <class WaitOf>
+bool TellArrivals::note_waits(WaitOf&& wait_of, bool repeats) {
+  bool any = false;
+  for (auto& [key, sender] : senders_) {
+    if (!sender.forwards) continue;
+    const ForwardWait wait =
+        finished_below(key) < sender.next
+            ? wait_of(key.source, ShardId{static_cast<std::uint32_t>(key.partition.value)})
+            : ForwardWait::none;
+    if (std::exchange(sender.wait, wait) != wait || (repeats && wait != ForwardWait::none))
+      sender.is_ack_due = any = true;
+  }
+  return any;
+}
 
 template <class Tell>
 void TellArrivals::take_acknowledgements(Tell&& tell) {
@@ -132,7 +154,7 @@ void TellArrivals::take_acknowledgements(Tell&& tell) {
     mark.number = static_cast<std::uint64_t>(low_of(mark).value);
     mark.again = sender.wants_again;
     mark.is_forward = sender.forwards;
-    mark.is_gated = sender.is_gated;
+    mark.wait = sender.wait;
     sender.wants_again = false;
     tell(mark.peer_shard, sender.type, sender.host, mark);
   }

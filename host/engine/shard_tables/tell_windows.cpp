@@ -9,6 +9,27 @@
 
 namespace shoal::engine {
 
+namespace {
+
+void note_timestamp(TellWindows::Window& window, const StoredTell& tell, std::uint64_t number) {
+  if (tell.event_time_ms < window.newest_ms) return;
+  window.newest_ms = tell.event_time_ms;
+  window.newest = number;
+}
+
+// If timestamps ascend, the newest record is the last one to be acknowledged.
+void find_newest(TellWindows::Window& window) {
+  window.newest_ms = no_event_time;
+  for (std::size_t index = 0; index < window.queue.size(); ++index)
+    note_timestamp(window, window.queue.at(index), window.first + index);
+}
+
+}  // namespace
+
+std::string forward_type_of(std::uint32_t source, Partition partition) {
+  return "/" + std::to_string(source) + "/" + std::to_string(partition.value);
+}
+
 std::uint32_t number_of_sink(std::string_view type) {
   return journal::crc32c(type, journal::crc32c("entity:"));
 }
@@ -31,13 +52,19 @@ void TellWindows::relay_distance() {
   relayed_distance_ = farthest;
 }
 
-std::int64_t TellWindows::stalled_stream_time_ms() const {
-  std::int64_t time_ms = no_event_time;
-  if (forward_bytes_ < forward_limit_) return time_ms;
-  for (const auto& [target, window] : windows_) {
-    if (window.forwards() && !window.queue.empty()) time_ms = std::max(time_ms, window.newest_ms);
+const TellWindows::Window* TellWindows::find_forward(std::string_view type, ShardId shard) const {
+  const auto known = std::ranges::find(index_, type, &WindowsOfType::type);
+  return known == index_.end() || shard.value >= known->by_shard.size() ? nullptr
+                                                                        : known->by_shard[shard.value];
+}
+
+std::optional<TellTarget> TellWindows::forward_target(const TellMark& mark) const {
+  for (const WindowsOfType& known : index_) {
+    const Window* window = is_forward_type(known.type) ? find_forward(known.type, mark.peer_shard) : nullptr;
+    if (window != nullptr && window->source == mark.source)
+      return TellTarget{number_of_sink(known.type), mark.peer_shard};
   }
-  return time_ms;
+  return std::nullopt;
 }
 
 std::int64_t TellWindows::drained_until_ns(std::int64_t now_ns) {
@@ -62,7 +89,7 @@ void TellWindows::note_time(std::int64_t now_ns) {
 const TellWindows::Window* TellWindows::oldest() const {
   const Window* oldest = nullptr;
   for (const auto& [target, window] : windows_) {
-    if (window.queue.empty() || window.moved_ns == 0 || window.is_gated) continue;
+    if (window.queue.empty() || window.moved_ns == 0 || window.wait == ForwardWait::gated) continue;
     if (oldest == nullptr || window.moved_ns < oldest->moved_ns) oldest = &window;
   }
   return oldest;
@@ -72,6 +99,7 @@ const TellWindows::Window* TellWindows::oldest() const {
 std::uint32_t TellWindows::source_of(const Window& window, std::int64_t began_ms) const {
   std::string name(window.forwards() ? "forwarded:" : "from:");
   name.append(type_).append("/").append(std::to_string(began_ms));
+  if (window.forwards()) name.append(window.type);
   return journal::type_number(name).value;
 }
 
@@ -113,8 +141,9 @@ void TellWindows::add(Window& window, const StoredTell& tell, std::int64_t now_n
     window.due_ns = now_ns + window.pause_ns;
     window.moved_ns = now_ns;
     window.newest_ms = no_event_time;
+    window.wait = ForwardWait::none;
   }
-  window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
+  note_timestamp(window, tell, window.next());
   const std::size_t before = window.queue.bytes();
   window.queue.push(tell, cause);
   ++size_;
@@ -159,6 +188,7 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
     size_ -= count;
     window.queue.pop_front(count);
     window.first = below;
+    if (window.forwards() && window.newest < below) find_newest(window);
     window.moved_ns = now_ns;
     window.pause_ns = times_.resend_after_ns;
     window.due_ns = now_ns + window.pause_ns;
@@ -174,8 +204,8 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
     window.resend_from = window.first;
     window.due_ns += window.pause_ns;
   }
-  window.is_gated = mark.is_gated;
-  if (mark.is_gated) {
+  window.wait = mark.wait;
+  if (mark.wait == ForwardWait::gated) {
     window.moved_ns = now_ns;
     window.due_ns = now_ns + 3 * gate_notice_interval_ns;
   }
@@ -257,7 +287,7 @@ void TellWindows::recovered() {
       SHOAL_ASSERT(number <= window.next());  // a log has all of them after its last checkpoint
       if (number < window.next()) return;
       window.queue.push(tell);
-      window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
+      note_timestamp(window, tell, number);
     };
     for (const auto& [first, block] : replayed.blocks) {
       journal::for_each_tell({.type = {}, .first = first, .count = block.count, .tells = block.tells},
@@ -282,8 +312,8 @@ void TellWindows::clear() {
   to_note_.clear();
   has_urgent_notes_ = false;
   size_ = 0;
-  bytes_ = forward_bytes_ = 0;
-  forward_limit_ = SIZE_MAX;
+  bytes_ = 0;
+  forward_bytes_.clear();
   holding_ = 0;
 }
 

@@ -48,11 +48,19 @@ inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
 // reaching this value reveals the cycle. It corresponds to "infinity" in the routing protocol RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
 
-// Forwarded Kafka records have windows of their own, which name this type and count towards none of the
-// limits above (see ../forwarding.md). At `forward_bytes_max` in all of them, the shard stops consuming.
-inline constexpr std::string_view forward_type;
+// From this version on, shards exchange frontiers, and each partition forwards through its own windows.
+inline constexpr cluster::Version merged_forwards_version = 4;
+inline bool are_forwards_merged() { return cluster::active_version() >= merged_forwards_version; }
+
+// Forwarded Kafka records have windows of their own, which count towards none of the limits above (see
+// ../forwarding.md). Those of earlier versions name this type, and are shared by a shard's partitions.
+inline constexpr std::string_view shared_forward_type;
+// Returns the type that a partition's windows name. `source` is as in SourcePositions.
+std::string forward_type_of(std::uint32_t source, Partition partition);
+inline bool is_forward_type(std::string_view type) { return type.empty() || type.front() == '/'; }
+// At this size of its windows, a partition pauses.
 inline constexpr std::size_t forward_bytes_max = 4 * 1024 * 1024;
-// How often a receiver repeats that forwarded records wait at its gate.
+// How often a receiver repeats why forwarded records wait.
 inline constexpr std::int64_t gate_notice_interval_ns = 1'000'000'000;
 
 // Identifies the partition of a forwarded record. `source` is as in SourcePositions.
@@ -105,9 +113,11 @@ class TellWindows {
     std::uint64_t undeliverable_below = 0;
     // True if acknowledgements have arrived that are not in the shard's log yet.
     bool is_to_be_noted = false;
-    bool is_staged = false;                  // some of the tells wait for the shard's next log record
-    bool is_gated = false;                   // from the last acknowledgement; see TellMark
-    std::int64_t newest_ms = no_event_time;  // the highest event time since the window was last empty
+    bool is_staged = false;                // some of the tells wait for the shard's next log record
+    ForwardWait wait = ForwardWait::none;  // from the last acknowledgement
+    // The highest timestamp of the forwarded records, and the number of the last one that has it.
+    std::int64_t newest_ms = no_event_time;
+    std::uint64_t newest = 0;
     // The tells below `barrier` were sent until `barrier_ns`, and those until `drained_ns` are acknowledged.
     std::uint64_t barrier = 0;
     std::int64_t barrier_ns = 0;
@@ -123,7 +133,7 @@ class TellWindows {
       }
       return {UINT64_MAX, began_ms, source};
     }
-    bool forwards() const { return type == forward_type; }
+    bool forwards() const { return is_forward_type(type); }
     std::uint64_t next() const { return first + queue.size(); }
     // Returns `count` tells from the queue's `index` on. The block is valid until the queue changes.
     // Requires: they have the same source.
@@ -148,6 +158,21 @@ class TellWindows {
   void add(Window& window, const StoredTell& tell, std::int64_t now_ns, std::uint64_t cause = 0);
   // Removes the window's last tell. Requires: that tell is not in a log record.
   void take_back(Window& window);
+
+  // Returns null if there is no such window. Requires: it is for forwarded records.
+  const Window* find_forward(std::string_view type, ShardId shard) const;
+  // Calls `visit(const Window&)` for each window that may have records of the partition with this type.
+  template <class Visit>
+  void for_each_forward(std::string_view type, Visit&& visit) const {
+    for (const WindowsOfType& known : index_) {
+      if (known.type != type && known.type != shared_forward_type) continue;
+      for (const Window* window : known.by_shard) {
+        if (window != nullptr && !window->queue.empty()) visit(*window);
+      }
+    }
+  }
+  // Returns the target of the window whose forwarded records `mark` acknowledges, if there is one.
+  std::optional<TellTarget> forward_target(const TellMark& mark) const;
 
   // Handles an acknowledgement, which says that the receiver has committed all tells below `mark.number`.
   // If a Kafka record's offset commit is waiting for one of these tells, calls `committed` with the tell's
@@ -185,14 +210,7 @@ class TellWindows {
   }
 
   // Whether so many tells are unacknowledged that the shard must pause consuming Kafka records.
-  bool holds() const {
-    return holding_ > 0 || bytes_ >= tell_bytes_max / 2 || forward_bytes_ >= forward_limit_;
-  }
-  // Sets how many bytes of forwarded records make `holds` true. After a recovery there is no limit until the
-  // next record is forwarded, because the shard may have to consume older records again.
-  void limit_forwards(std::size_t bytes) { forward_limit_ = std::min(bytes, forward_bytes_max); }
-  // If the forwarded records are at their limit, returns a timestamp that covers them all; otherwise -1.
-  std::int64_t stalled_stream_time_ms() const;
+  bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
   // Whether the shard is blocked. A blocked shard handles only replies, and tells that `admits` allows.
   bool is_blocked() const { return bytes_ >= tell_bytes_max; }
   // Returns the number of hops from this shard to the nearest receiver that is not blocked, or 0 if this
@@ -220,7 +238,11 @@ class TellWindows {
   std::size_t size() const { return size_; }
   // The size of the tells, without the forwarded records.
   std::size_t bytes() const { return bytes_; }
-  std::size_t forward_bytes() const { return forward_bytes_; }
+  // The size of the windows that `for_each_forward` visits.
+  std::size_t forward_bytes(std::string_view type) const {
+    return forward_bytes_.empty() ? 0 : bytes_named(type) + shared_forward_bytes();
+  }
+  std::size_t shared_forward_bytes() const { return bytes_named(shared_forward_type); }
 
   // Returns all unacknowledged tells. A block has at most `bytes_max` bytes of tells, or a single tell.
   std::vector<journal::TellBlock> blocks(std::size_t bytes_max) const;
@@ -263,7 +285,13 @@ class TellWindows {
   void drop_acknowledged(const TellTarget& target, ReplayedWindow& replayed) const;
   std::uint32_t source_of(const Window& window, std::int64_t began_ms) const;
   void begin_at(Window& window, std::int64_t began_ms) const;
-  std::size_t& bytes_of(const Window& window) { return window.forwards() ? forward_bytes_ : bytes_; }
+  std::size_t& bytes_of(const Window& window) {
+    return window.forwards() ? forward_bytes_[window.type] : bytes_;
+  }
+  std::size_t bytes_named(std::string_view type) const {
+    const auto found = forward_bytes_.find(type);
+    return found == forward_bytes_.end() ? 0 : found->second;
+  }
   void update_hold(Window& window);
 
   std::string type_;
@@ -280,9 +308,8 @@ class TellWindows {
   bool is_stalled_ = false;
   bool has_urgent_notes_ = false;
   std::uint8_t relayed_distance_ = 0;
-  std::size_t forward_bytes_ = 0;
-  std::size_t forward_limit_ = SIZE_MAX;
-  std::size_t holding_ = 0;  // the number of full windows
+  std::map<std::string, std::size_t, std::less<>> forward_bytes_;  // by the windows' type
+  std::size_t holding_ = 0;                                        // the number of full windows
 };
 
 template <class Send>
@@ -292,7 +319,7 @@ void TellWindows::resend(std::int64_t now_ns, std::uint64_t committed, Send&& se
     if (window.moved_ns == 0) window.moved_ns = now_ns;
     if (now_ns >= window.due_ns) {
       if (!window.forwards() || !send_probe(window, committed, send)) window.resend_from = window.first;
-      window.is_gated = false;
+      if (window.wait == ForwardWait::gated) window.wait = ForwardWait::none;
       window.due_ns = now_ns + window.pause_ns;
       if (window.queue.is_logged_by(0, committed))
         window.pause_ns = std::min(2 * window.pause_ns, times_.resend_after_max_ns);

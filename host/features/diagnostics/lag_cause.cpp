@@ -59,12 +59,11 @@ HealthIssue receiver_cause(const LagEvidence& evidence) {
   HealthIssue issue{.code = "slow_receiver",
                     .cause = "it is waiting for the receivers of its tells, asks or forwarded records"};
   if (evidence.forwards_gated > 0) {
-    issue.cause = fmt::format(
-        "{} of its forwarded records wait until their shards have consumed the older "
-        "records of their own partitions",
-        evidence.forwards_gated);
+    issue.cause =
+        fmt::format("{} of its forwarded records wait until the older records of other partitions have run",
+                    evidence.forwards_gated);
     issue.next_step =
-        "look for another partition of the topic that is stopped or late, or has an open transaction";
+        "look for another partition of the type that is stopped or late, or has an open transaction";
     issue.command = management::why_command(evidence.type);
   } else if (evidence.forwards_pending > 0) {
     issue.cause += fmt::format(

@@ -201,6 +201,8 @@ management::Check check_lanes(const HostParts& host, const engine::TurnWatchdog&
       check.add(Severity::unready, store_wait_issue(host.lanes.lane(lane), lane, config->node));
     check.add(Severity::unhealthy,
               {.code = "slow_receiver", .cause = host.lanes.lane(lane).counters().stalled_tells.text()});
+    check.add(Severity::unhealthy, {.code = "partition_awaited",
+                                    .cause = host.lanes.lane(lane).counters().awaited_partition.text()});
   }
   for (const auto& type : host.types.all()) check.add(Severity::unhealthy, blocking_issue(*type));
   return check;

@@ -184,12 +184,21 @@ void Host::open_type(std::uint32_t type) {
   source.commit_interval = milliseconds(200);
   const bool grows = around_.plan.workload == Workload::growth && type > 0;
   if (grows) source.misplaced = config::MisplacedRecords::forward;
-  source.is_gated = grows;
   const std::int32_t partition_count = grows ? grown_partition_count : std::int32_t{shard_count};
   for (std::int32_t partition = 0; partition < partition_count; ++partition) {
     source.partitions.push_back(
         {name, Partition{partition}, Offset{0}, std::nullopt, std::make_shared<engine::PartitionCounters>()});
   }
+  const engine::SourceOutline outline{
+      .source = source.source,
+      .type = source.type,
+      .name = name,
+      .partition_counts = {{name, static_cast<std::uint32_t>(partition_count)}},
+      .partitions = std::make_shared<std::vector<engine::PartitionPlan>>(source.partitions),
+      .expects_misplaced = true,
+      .misplaced = source.misplaced};
+  for (LaneIndex lane{0}; grows && lane.value < group_->count(); ++lane.value)
+    group_->lane(lane).put([outline](engine::Lane& self) { self.outline_source(outline); });
   group_->open_source(*types_.back(), source);
 }
 

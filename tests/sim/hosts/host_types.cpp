@@ -38,6 +38,7 @@ engine::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) 
   }
   if (type.name == mirror_type.name) policy.change_message = modules::message_number("changed");
   policy.joins_by_timestamp = plan.workload == Workload::growth;
+  if (policy.joins_by_timestamp && type.name != type_names[0]) policy.source_count = 1;
   policy.requests.window_ms = pipelines::unlimited_ms;
   if (const WorkerType* workers = find_worker_type(type.name)) {
     policy.has_workers = true;

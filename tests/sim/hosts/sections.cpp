@@ -45,7 +45,7 @@ std::vector<Entry> entries_of(std::string_view section) {
     entry.section = std::string(section.substr(0, header_bytes)).append(rest.substr(0, size));
     rest.remove_prefix(size);
     const engine::SectionEntry& read = only_entry(entry.section);
-    entry.is_report = read.report.has_value();
+    entry.is_report = read.report || read.frontier;
     entry.is_credit = read.is_credit;
     if (entry.is_report || entry.is_credit) continue;
     entry.kind = read.parts.kind;

@@ -25,8 +25,8 @@ shoal_test(sim_kept_tells LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_forwarding LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
-           SOURCES forwarding/forward_world.cpp forwarding/forward_world_test.cpp host_succession.cpp
-                   memory_topics.cpp
+           SOURCES forwarding/forward_world.cpp forwarding/forward_world_test.cpp
+                   forwarding/merge_test.cpp host_succession.cpp memory_topics.cpp
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_rows LABEL sim COMPUTES PRECOMPILED lane_tests

@@ -173,8 +173,8 @@ Result<void> check_partition_counts(const config::Config& config, const Layout& 
       if (source.joins_group() ? count == layout.shard_count() : count % layout.shard_count() == 0) continue;
       if (misplaced_records_of(config, source) == config::MisplacedRecords::forward) {
         warnings.push_back(fmt::format(
-            "topic {} has {} partitions, so type {} will forward its records, and a later growth may reorder "
-            "them: to grow the topic, do that before you reshard",
+            "topic {} has {} partitions, so type {} will forward its records, which costs more: to grow the "
+            "topic, do that before you reshard",
             topic, count, layout.type));
         continue;
       }

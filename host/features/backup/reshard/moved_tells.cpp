@@ -20,7 +20,7 @@ class TellMover {
       : layouts_(layouts), ledgers_(ledgers), additions_(additions) {}
 
   Result<MovedTells> run(const Manifest& manifest) {
-    std::map<std::uint32_t, std::string> types{{engine::number_of_sink(engine::forward_type), ""}};
+    std::map<std::uint32_t, std::string> types{{engine::number_of_sink(engine::shared_forward_type), ""}};
     for (const journal::JournalType& type : manifest.types)
       types.emplace(engine::number_of_sink(type.name), type.name);
     began_ms_ = manifest.created_ms;
@@ -47,8 +47,12 @@ class TellMover {
     std::string tells{};
   };
 
-  // A window without tells is known only by its position.
-  void open_windows(ShardLedgers& sender, const std::map<std::uint32_t, std::string>& types) {
+  // A window without tells is known only by its position. Each of the shard's partitions may have some.
+  void open_windows(ShardLedgers& sender, std::map<std::uint32_t, std::string> types) {
+    for (const engine::SourcePositions::Position& position : sender.positions.logged().all()) {
+      const std::string type = engine::forward_type_of(position.source, position.partition);
+      types.emplace(engine::number_of_sink(type), type);
+    }
     for (const engine::SourcePositions::Position& position : sender.positions.logged().all()) {
       const auto type = types.find(position.source);
       if (type != types.end() && position.partition.value >= 0 && position.partition.value <= UINT16_MAX)

@@ -11,50 +11,60 @@ namespace {
 
 constexpr std::uint32_t pipeline_stall_ticks = 10;
 
-std::int64_t newest_timestamp_ms(const EnvelopeBuffer& records, std::size_t from) {
-  std::int64_t newest_ms = INT64_MIN;
-  for (std::size_t at = from; at < records.bytes(); at += records.at(at).size())
-    newest_ms = std::max(newest_ms, ForwardedRecord(to_view(records.at(at).body())).record().timestamp_ms);
-  return newest_ms;
+// Whether the partition's records run in timestamp order with those of that topic.
+bool is_ordered_with(const LaneContext& ctx, const LanePartition& partition, std::uint32_t source_number) {
+  return source_number == partition.source_number() ||
+         !ctx.shards.find(partition.shard().type_number())->plan.policy.orders_topics_apart;
 }
 
-// Returns the highest timestamp at the shard's gate, among the senders with at most this watermark.
-std::int64_t gated_until_ms(const Shard& shard, const WatermarkBoard::Table& board,
-                            std::int64_t watermark_ms) {
+// Returns the highest timestamp that waits for the partition, among the shards with at most this watermark.
+std::int64_t gated_until_ms(const LaneContext& ctx, const LanePartition& partition,
+                            const WatermarkBoard::Table& board, std::int64_t watermark_ms) {
+  const Shard& shard = partition.shard();
   const auto type = board.find(shard.type_number());
+  const auto is_ahead = [&](ShardId sender) {
+    return type != board.end() && sender.value < type->second.size() &&
+           type->second[sender.value].partitions_ms > watermark_ms;
+  };
   std::int64_t until_ms = INT64_MIN;
+  for (const FrontierBoard::Entry& entry : ctx.frontiers->entries_of(shard.type_number())) {
+    const Frontier& other = *entry.frontier;
+    if (other.gated_ms != admits_none && is_ordered_with(ctx, partition, other.source_number) &&
+        !is_ahead(shard.placement().shard_of(other.partition)))
+      until_ms = std::max(until_ms, other.gated_ms);
+  }
+  if (are_forwards_merged()) return until_ms;
+  // Without frontiers, only the shard's own queues wait for its partitions.
   for (const auto& [key, queue] : shard.tells().forwards().all()) {
-    const std::uint32_t sender = key.second.value;
-    const bool is_ahead = type != board.end() && sender < type->second.size() &&
-                          type->second[sender].partitions_ms > watermark_ms;
-    if (!queue.is_gated || is_ahead) continue;
-    until_ms = std::max(
-        {until_ms, newest_timestamp_ms(queue.older, queue.front_at), newest_timestamp_ms(queue.newer, 0)});
+    if (queue.wait != ForwardWait::gated || is_ahead(key.second)) continue;
+    for (std::size_t at = queue.front_at; at < queue.end(); at += queue.at(at).size())
+      until_ms = std::max(until_ms, ForwardedRecord(to_view(queue.at(at).body())).record().timestamp_ms);
   }
   return until_ms;
 }
 
-// Whether one of the pipeline's slowest partitions has records that wait in the shard's join.
-bool join_holds_pipeline(const LaneSources& sources, const Shard& shard) {
+// Whether one of the pipeline's slowest partitions has records that wait in the partition's join.
+bool join_holds_pipeline(const LaneContext& ctx, const LaneSources& sources, const LanePartition& partition) {
+  const Shard& shard = partition.shard();
   bool holds = false;
-  sources.for_each_partition(shard, [&](const SourceReader&, const LanePartition& partition) {
-    holds |= partition.join() == LanePartition::Join::yielding && partition.time() != nullptr &&
-             partition.time()->watermark().newest_ms() <= shard.journal()->watermarks().pipeline_ms();
+  sources.for_each_partition(shard, [&](const SourceReader&, const LanePartition& other) {
+    holds |= other.join() == LanePartition::Join::yielding && other.time() != nullptr &&
+             is_ordered_with(ctx, partition, other.source_number()) &&
+             other.time()->watermark().newest_ms() <= shard.journal()->watermarks().pipeline_ms();
   });
-  return holds;
+  return holds && partition.is_joined();
 }
 
-void exempt_from_alignment(const LaneSources& sources, LanePartition& partition,
+void exempt_from_alignment(const LaneContext& ctx, const LaneSources& sources, LanePartition& partition,
                            const WatermarkBoard::Table& board) {
-  const Shard& shard = partition.shard();
-  const std::int64_t pipeline_ms = shard.journal()->watermarks().pipeline_ms();
-  // The slowest shard may be waiting for another sender, which waits at this gate.
+  const std::int64_t pipeline_ms = partition.shard().journal()->watermarks().pipeline_ms();
+  // The slowest shard may be waiting for another, whose records wait for this partition.
   const bool is_stalled = partition.time()->count_tick(pipeline_ms) >= pipeline_stall_ticks;
   partition.admit_until(INT64_MIN);
   if (partition.admitted_until_ms() == INT64_MAX) return;
-  partition.admit_until(join_holds_pipeline(sources, shard)
+  partition.admit_until(join_holds_pipeline(ctx, sources, partition)
                             ? INT64_MAX
-                            : gated_until_ms(shard, board, is_stalled ? INT64_MAX : pipeline_ms));
+                            : gated_until_ms(ctx, partition, board, is_stalled ? INT64_MAX : pipeline_ms));
 }
 
 // Returns the newest watermark among the partitions of the shard's type, and its upstream types. The board
@@ -103,7 +113,7 @@ void tick_partition_times(const LaneContext& ctx, const LaneSources& sources,
       advance_without_records(
           *reader, *partition, wall_ms,
           follows_others ? lead_watermark_ms(ctx, sources, partition->shard(), board) : no_watermark);
-      exempt_from_alignment(sources, *partition, board);
+      exempt_from_alignment(ctx, sources, *partition, board);
       partition->counters().watermark_ms = partition->watermark_ms();
       partition->counters().read_watermark_ms = partition->time()->watermark().newest_ms();
     }

@@ -99,6 +99,7 @@ engine::TypePolicy TimeHost::policy_of(std::size_t stage) const {
   if (policy.may_forward && run_.has(TimeBug::follows_sibling_outputs))
     policy.upstream.push_back(type_of(stage));
   policy.joins_by_timestamp = plan.orders_by_timestamp;
+  policy.orders_topics_apart = plan.time.kind == config::RecordTime::message && !plan.has_standbys;
   policy.failure.backoff_min_ms = 100;
   policy.failure.backoff_max_ms = 400;
   if (plan.evicts) policy.passivate_after = milliseconds(100);
@@ -188,26 +189,28 @@ void TimeHost::count_partitions(engine::SourceIndex index) {
   added.time = plan.time;
   added.preparation.reads_time = plan.time.kind == config::RecordTime::message;
   if (plan.forwards) added.misplaced = config::MisplacedRecords::forward;
-  added.is_gated = plan.orders_by_timestamp;
   added.commit_interval = milliseconds(200);
   added.ahead_records_max = plan.ahead_records_max;
   added.waiting_bytes_max = plan.waiting_bytes_max;
+  while (source.partitions->size() < count) {
+    const Partition number{static_cast<std::int32_t>(source.partitions->size())};
+    auto more = std::make_shared<std::vector<engine::PartitionPlan>>(*source.partitions);
+    added.partitions.push_back({topic.name, number, Offset{0}, engine::OutputIndex{1},
+                                std::make_shared<engine::PartitionCounters>()});
+    more->push_back(added.partitions.back());
+    source.partitions = std::move(more);
+  }
   const engine::SourceOutline outline{
       .source = index,
       .type = added.type,
       .name = topic.name,
       .partition_counts = {{topic.name, count}},
+      .partitions = source.partitions,
       .misplaced = added.misplaced,
       .time = plan.time,
       .counted_ns = run_.has(TimeBug::ignores_growth) ? INT64_MAX : read_clock_ns()};
   for (LaneIndex lane{0}; lane.value < group_->count(); ++lane.value)
     group_->lane(lane).put([outline](engine::Lane& self) { self.outline_source(outline); });
-  while (source.counters.size() < count) {
-    const Partition number{static_cast<std::int32_t>(source.counters.size())};
-    source.counters.push_back(std::make_shared<engine::PartitionCounters>());
-    added.partitions.push_back(
-        {topic.name, number, Offset{0}, engine::OutputIndex{1}, source.counters.back()});
-  }
   if (!added.partitions.empty()) group_->open_source(*types_[topic.stage], added);
 }
 
@@ -215,7 +218,8 @@ void TimeHost::probe_ends() {
   const bool fails = run_.plan.is_broker_down(run_.now_ms) && !run_.has(TimeBug::idle_during_outage);
   for (std::size_t index = 0; index < sources_.size(); ++index) {
     std::int32_t number = 0;
-    for (const auto& counters : sources_[index].counters) {
+    for (const engine::PartitionPlan& plan : *sources_[index].partitions) {
+      const auto& counters = plan.counters;
       const auto end = std::ssize(run_.topics.partition(run_.plan.topics[index].name, number++).records);
       counters->probed_end = fails ? engine::unanswered_offset : end;
       counters->probed_uncommitted_end = fails ? engine::unknown_offset : end;

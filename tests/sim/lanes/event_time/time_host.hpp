@@ -54,7 +54,7 @@ class TimeHost {
     bool is_closing = false;
   };
   struct Source {
-    std::vector<std::shared_ptr<engine::PartitionCounters>> counters;  // by partition
+    std::shared_ptr<const std::vector<engine::PartitionPlan>> partitions = engine::SourceOutline().partitions;
     std::int64_t count_due_ms = 0;
   };
 

@@ -68,7 +68,7 @@ class TimePlan {
 
   config::SourceTime time;
   bool forwards;
-  bool orders_by_timestamp;  // joins and the gate are on
+  bool orders_by_timestamp;  // the partitions are merged
   bool asks;                 // a window's result is sent on the reply to an ask
   bool stashes;
   bool has_standbys;

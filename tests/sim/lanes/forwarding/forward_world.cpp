@@ -126,7 +126,7 @@ void ForwardWorld::start_host() {
     if (options_.bug == ForwardBug::position_without_tell) std::ranges::for_each(log.records, drop_tells);
   }
   message_.name = message_name;
-  counters_.clear();
+  plans_ = {};
   recovered_.clear();
   make_lane(lane_options());
   for (const shoal_entity_type* table : {&relay_, &book_}) {
@@ -134,56 +134,72 @@ void ForwardWorld::start_host() {
     type.placement = std::make_shared<engine::Placement>(book_shards, shard_of);
     type.type = std::make_shared<modules::EntityType>(nullptr, *table, this);
     type.policy.durability = options_.seed % 2 == 1 ? engine::Durability::events : engine::Durability::state;
-    type.policy.joins_by_timestamp = true;
+    type.policy.joins_by_timestamp = options_.bug != ForwardBug::no_merge;
+    type.policy.orders_topics_apart = options_.orders_topics_apart;
     type.policy.failure.backoff_min_ms = 1;
     type.policy.failure.backoff_max_ms = 5;
-    type.policy.source_count = has_source ? 1 : 0;
+    type.policy.source_count = !has_source ? 0 : options_.other_partitions > 0 ? 2 : 1;
     book_entry_ = {type.type, type.placement, true, true};
     lane_->open_type(std::move(type));
   }
   run_rounds(chance_.below(30));  // the shards may open, and retransmit, before the source does
-  if (has_source) grow(partition_count);
+  if (!has_source) return;
+  const engine::SourcePlan other = options_.other_partitions > 0
+                                       ? outline(engine::SourceIndex{1}, options_.other_partitions)
+                                       : engine::SourcePlan();
+  grow(partition_count);
+  if (!other.partitions.empty()) SHOAL_ASSERT(lane_->open_source(other).has_value());
+}
+
+// Returns the plan of the partitions that are new.
+engine::SourcePlan ForwardWorld::outline(engine::SourceIndex index, std::int32_t count) {
+  engine::SourcePlan source;
+  source.source = index;
+  source.name = index.value == 0 ? "in" : "other";
+  source.type = book();
+  source.message = modules::message_number(message_name);
+  source.misplaced = config::MisplacedRecords::forward;
+  source.waiting_bytes_max = options_.window_bytes;
+  const auto output = has_letter_topic ? std::optional<engine::OutputIndex>(1) : std::nullopt;
+  std::vector<engine::PartitionPlan>& plans = plans_.at(index.value);
+  for (auto number = static_cast<std::int32_t>(plans.size()); number < count; ++number) {
+    plans.push_back(
+        {source.name, Partition{number}, Offset{0}, output, std::make_shared<engine::PartitionCounters>()});
+    source.partitions.push_back(plans.back());
+  }
+  lane_->outline_source({.source = index,
+                         .type = book(),
+                         .name = source.name,
+                         .partition_counts = {{source.name, static_cast<std::uint32_t>(count)}},
+                         .partitions = std::make_shared<std::vector<engine::PartitionPlan>>(plans),
+                         .expects_misplaced = options_.expects_misplaced,
+                         .misplaced = config::MisplacedRecords::forward});
+  return source;
 }
 
 void ForwardWorld::grow(std::int32_t count) {
   partition_count = count;
-  lane_->outline_source({.source = {},
-                         .type = book(),
-                         .name = "in",
-                         .partition_counts = {{"in", static_cast<std::uint32_t>(count)}},
-                         .misplaced = config::MisplacedRecords::forward});
-  engine::SourcePlan source;
-  source.name = "in";
-  source.type = book();
-  source.message = modules::message_number(message_name);
-  source.misplaced = config::MisplacedRecords::forward;
-  source.is_gated = options_.bug != ForwardBug::no_gate;
-  source.waiting_bytes_max = options_.window_bytes;
-  const auto output = has_letter_topic ? std::optional<engine::OutputIndex>(1) : std::nullopt;
-  for (auto number = static_cast<std::int32_t>(counters_.size()); number < count; ++number) {
-    counters_[number] = std::make_shared<engine::PartitionCounters>();
-    source.partitions.push_back({"in", Partition{number}, Offset{0}, output, counters_[number]});
-  }
-  SHOAL_ASSERT(lane_->open_source(source).has_value());
+  SHOAL_ASSERT(lane_->open_source(outline(engine::SourceIndex{0}, count)).has_value());
 }
 
-void ForwardWorld::reopen(ShardId shard) {
+std::function<void()> ForwardWorld::close(ShardId shard) {
   journal_.fails_next = false;
   std::optional<engine::ClosedShard> closed;
   lane_->close_shard(book(), shard, std::chrono::milliseconds(5),
                      [&closed](engine::ClosedShard result) { closed = std::move(result); });
   while (!closed) run_rounds(1);
-  run_rounds(chance_.below(20));
-  lane_->open_shard(book(), shard);
-  run_rounds(chance_.below(20));
-  for (const engine::SourcePlan& source : closed->sources)
-    SHOAL_ASSERT(lane_->open_source(source).has_value());
+  return [this, shard, sources = std::move(closed->sources)] {
+    run_rounds(chance_.below(20));
+    lane_->open_shard(book(), shard);
+    run_rounds(chance_.below(20));
+    for (const engine::SourcePlan& source : sources) SHOAL_ASSERT(lane_->open_source(source).has_value());
+  };
 }
 
 void ForwardWorld::inject_fault() {
   if (chance_.once_in(2)) return kill();
   if (chance_.once_in(3)) return restart();
-  if (chance_.once_in(2)) return reopen(ShardId{static_cast<std::uint32_t>(chance_.below(book_shards))});
+  if (chance_.once_in(2)) return close(ShardId{static_cast<std::uint32_t>(chance_.below(book_shards))})();
   journal_.fails_next = true;
 }
 
@@ -195,6 +211,15 @@ void ForwardWorld::spoil_stream_times() {
     for (const auto& [target, window] : windows.all())
       windows.window_of(window.type, window.shard, 0).newest_ms = engine::no_event_time;
   });
+}
+
+void ForwardWorld::spoil_frontiers() {
+  for (const engine::FrontierBoard::Entry& entry : lane_->frontiers().entries_of(book())) {
+    engine::Frontier frontier = *entry.frontier;
+    if (options_.bug == ForwardBug::backlog_ignored) frontier.until_ms = engine::admits_all;
+    if (options_.bug == ForwardBug::in_flight_ignored) frontier.sent.clear();
+    lane_->frontiers().post({&frontier, 1}, entry.received_ns);
+  }
 }
 
 // Random kills may convict a traced turn, which holds its type until the control thread gives a verdict.
@@ -211,6 +236,8 @@ void ForwardWorld::run_rounds(std::uint64_t rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(4'000)) * 1'000;
     lane_->run_once();
     if (crashes && crashes->version() > 0) void_crashes();
+    if (options_.bug == ForwardBug::backlog_ignored || options_.bug == ForwardBug::in_flight_ignored)
+      spoil_frontiers();
     if (options_.bug >= ForwardBug::gate_on_next_timestamp) spoil_stream_times();
   }
 }

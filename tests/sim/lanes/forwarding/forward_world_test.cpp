@@ -83,7 +83,7 @@ TEST(ForwardWorld, FindsThePlantedBugs) {
         seed_batch(300), [&](auto seed) { return run_seed(seed, timestamps, bug).starts_with(breach); });
   };
   EXPECT_TRUE(finds(ForwardBug::position_without_tell, Timestamps::ascending, "lost"));
-  EXPECT_TRUE(finds(ForwardBug::no_gate, Timestamps::ascending, "reordered"));
+  EXPECT_TRUE(finds(ForwardBug::no_merge, Timestamps::ascending, "reordered"));
   EXPECT_TRUE(finds(ForwardBug::gate_on_next_timestamp, Timestamps::random, "deadlock"));
   EXPECT_TRUE(finds(ForwardBug::stream_time_forgotten, Timestamps::random, "deadlock"));
 }
@@ -205,7 +205,7 @@ TEST_P(ForwardStory, WaitsForAModuleWithItsMessageUntilItIsSkipped) {
   world_.restart();
   open_gate();
   forward("second");
-  EXPECT_EQ(notes(), "own ");
+  EXPECT_EQ(notes(), "") << "the undeliverable record may be the oldest";
   world_.skip_blockages();
   EXPECT_EQ(notes(), "own second ");
   world_.message_name = "do";
@@ -227,7 +227,7 @@ TEST_P(ForwardStory, AClosedGateIsReportedAndSurvivesABackup) {
   EXPECT_EQ(world_.counters(0).forwards_pending, 2U);
   EXPECT_EQ(world_.counters(0).forwards_gated, 2U);
   EXPECT_EQ(world_.counters(0).oldest_forward, 1);
-  EXPECT_EQ(world_.counters(1).gated_timestamp, 7);
+  EXPECT_EQ(world_.counters(1).gated_timestamp, INT64_MAX);
   open_gate();
   EXPECT_EQ(notes(), "untimed own tied future ");
   EXPECT_EQ(world_.counters(0).forwards_pending, 0U);
@@ -254,7 +254,7 @@ TEST_P(ForwardStory, APauseDoesNotOpenTheGate) {
   close_gate();
   forward("later");
   world_.settle();
-  world_.lane().with_source({}, [](engine::SourceReader& reader) { reader.set_paused(true); });
+  world_.pause({"in"});
   open_gate();
   EXPECT_EQ(notes(), "");
   world_.lane().with_source(
@@ -264,6 +264,7 @@ TEST_P(ForwardStory, APauseDoesNotOpenTheGate) {
 
 TEST_P(ForwardStory, WaitsForAnOlderRecordThatARecoveryReadsAgain) {
   world_.partition(1).records = {{"1", "retry", 1}, {"4", "logged", 9}};
+  world_.settle();
   forward("later");
   world_.settle();
   world_.restart();
@@ -281,9 +282,10 @@ TEST_P(ForwardStory, TellsAndAsksPassAClosedGateWithFullWindows) {
   for (int i = 0; i < 60; ++i) {
     forward("x" + padding_);
     world_.partition(2).records.push_back({"1", "x" + padding_, 7});
-    if (i == 40) world_.partition(0).records.push_back({"0", "tell", 7});
     expected += "x x ";
   }
+  world_.settle();
+  world_.send("0", "tell");
   EXPECT_EQ(notes(), "told told ");
   EXPECT_EQ(world_.counters(0).blocker, engine::Blocker::tell_window_full);
   EXPECT_EQ(world_.notes_of("0"), "");

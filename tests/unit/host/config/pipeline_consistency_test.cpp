@@ -27,11 +27,13 @@ Result<Loaded> load_with_stage(const std::string& text) {
   return load_text("kafka.bootstrap_servers = 'k:1'\n" + stage("a") + text, options);
 }
 
-TEST(PipelineConsistency, TimesFromMessagesTurnOffTheOrderByTimestampUnlessItIsGiven) {
+TEST(PipelineConsistency, TimesFromMessagesOrderEachTopicApartUnlessAnOrderIsGiven) {
   const auto order = [](const std::string& text) {
-    return load_with_stage(text).value().config.types[0].source_order;
+    const EntityType type = load_with_stage(text).value().config.types[0];
+    return type.source_order + (type.orders_topics_apart ? " within each topic" : "");
   };
-  EXPECT_EQ(order(fed_by("s", "a")), "arrival");
+  EXPECT_EQ(order(fed_by("s", "a")), "timestamp within each topic");
+  EXPECT_EQ(order("source_order = 'arrival'\n" + fed_by("s", "a")), "arrival");
   EXPECT_EQ(order("source_order = 'timestamp'\n" + fed_by("s", "a")), "timestamp");
   EXPECT_EQ(order(fed_by("s", "a", "time = 'timestamp'\nlateness = '0s'\nidle_after = '1m'")), "timestamp");
 }

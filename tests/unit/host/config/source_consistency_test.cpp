@@ -61,8 +61,8 @@ TEST(SourceConsistency, ScatteredRecordsNeedForwarding) {
     EXPECT_THAT(bad(source("a", key + "[types.aircraft]\nworkers = 2")), HasSubstr("by their partition"));
   }
   const std::string join = "key_format = 'json'\ntopics = ['a', 'b']\n";
-  EXPECT_THAT(bad(source("a", join + durable)), HasSubstr("gives up the timestamp order"));
-  good(join + "misplaced_records = 'forward'\n" + durable);
+  good(join + durable);
+  EXPECT_THAT(bad(source("a", join + "misplaced_records = 'hold'\n" + durable)), HasSubstr("\"forward\""));
   good(join + "[types.aircraft]\nshards = 1");
 }
 

@@ -76,6 +76,19 @@ TEST_F(SectionTest, WatermarksKeepTheirFieldsUnlessTheyAreInconsistent) {
   EXPECT_THAT(read(writer_.bytes()), testing::ElementsAre("taken", testing::HasSubstr("malformed")));
 }
 
+TEST_F(SectionTest, AFrontierKeepsItsFieldsUnlessTheyAreInconsistent) {
+  Frontier frontier{TypeNumber{UINT32_MAX}, 7, Partition{3}, true, admits_all, admits_none, Offset{9}, 5};
+  for (std::uint32_t shard = 0; shard < 16'384; ++shard)
+    frontier.sent.push_back({ShardId{UINT32_MAX - 16'384 + shard}, UINT32_MAX, UINT64_MAX});
+  writer_.add(frontier);
+  read_first();
+  EXPECT_EQ(entry_.frontier, frontier);
+  writer_.add(Frontier{.until_ms = -2});
+  writer_.add(Frontier{.sent = {{ShardId{1}}, {ShardId{0}}}});
+  EXPECT_THAT(read(writer_.bytes()), testing::ElementsAre("taken", testing::HasSubstr("malformed"),
+                                                          testing::HasSubstr("malformed")));
+}
+
 TEST_F(SectionTest, WatermarksWithoutAnAwaitedTimeAwaitAnyAdvance) {
   const std::size_t size_at = writer_.bytes().size();
   writer_.add(WatermarkReport{.awaited_ms = 5});
