@@ -4,6 +4,7 @@ Method: a project with a copy of deploy/third_party is configured with an npm th
 
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -51,8 +52,11 @@ class ThirdParty(unittest.TestCase):
         patches = (ROOT / "deploy/third_party/librdkafka").glob("*.patch")
         texts = [patch.read_text("utf-8") for patch in patches]
         self.assertLess(sum(text.count("\n") for text in texts), 150)
+        lists = "".join(file.read_text("utf-8") for file in ROOT.glob("tests/kafka*/**/CMakeLists.txt"))
+        tests = {f"kafka.{name}" for name in re.findall(r"shoal_kafka_test\((\w+)", lists)}
+        tests.update(re.findall(r"shoal_test\((\w+)", lists))
         for text in texts:
-            self.assertRegex(text, r"Test: kafka\.\w+")
+            self.assertTrue(tests.intersection(re.findall(r"Test: ([\w.]*\w)", text)), text)
 
     def test_a_wrong_checksum(self):
         self.supply_archive().write_bytes(b"something else")
