@@ -65,7 +65,7 @@ class LargeTurns(unittest.TestCase):
         cluster.start().wait_up()
 
         def run(host, *words):
-            code, out, errors = host.shoal("entity", *words, seconds=300)
+            code, out, errors = host.shoal("entity", *words, "--timeout", "2m", seconds=300)
             self.assertEqual(0, code, errors)
             return out
 
