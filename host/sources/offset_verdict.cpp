@@ -17,19 +17,23 @@ std::string how_to_correct(const config::Source& source) {
   return "stop the host, reset the group's offset with kafka-consumer-groups.sh, and restart the host";
 }
 
+std::string joined_targets(const std::map<std::string, Offset>& targets) {
+  std::string options;
+  for (const auto& [partition, offset] : targets)
+    options += fmt::format("{}{}={}", options.empty() ? "" : " --to ", partition, offset.value);
+  return options;
+}
+
 }  // namespace
 
 std::string seek_options(const std::map<std::string, Offset>& targets) {
-  std::string options;
-  for (const auto& [partition, offset] : targets)
-    options += fmt::format("{}--to {}={}", options.empty() ? "" : " ", partition, offset.value);
-  return options;
+  return "--to " + joined_targets(targets);
 }
 
 std::string seek_commands(const std::string& source, const std::map<std::string, Offset>& targets) {
   return fmt::format(
-      "'shoal source pause {0}', 'shoal source seek {0} {1} --yes' and 'shoal source resume {0}'", source,
-      seek_options(targets));
+      "'shoal source pause {0}', 'shoal source seek {0} --to {target} --yes' and 'shoal source resume {0}'",
+      source, fmt::arg("target", joined_targets(targets)));
 }
 
 std::string seek_step(const std::string& source, const std::map<std::string, Offset>& targets) {
