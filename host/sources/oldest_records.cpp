@@ -7,7 +7,6 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/kafka/key_format.hpp"
-#include "host/kafka/partition_reader.hpp"
 #include "host/kafka/record_scan.hpp"
 
 namespace shoal::sources {
@@ -31,7 +30,7 @@ bool begins_with_misplaced(const Source& source) {
   std::vector<kafka::ScanStart> starts;
   starts.reserve(source.partitions.size());
   for (const engine::PartitionPlan& plan : source.partitions)
-    starts.push_back({{plan.topic, plan.partition}, kafka::offset_earliest});
+    starts.push_back({{plan.topic, plan.partition}, Offset{0}});
   std::vector<std::size_t> seen(starts.size());
   bool has_misplaced = false;
   const auto visit = [&](std::size_t index, const kafka::ScannedRecord& record) {

@@ -68,11 +68,13 @@ Result<void> SourceOpener::open(Source& source) {
   source.history.gone.clear();
   source.history.logs.assign(source.partitions.size(), LogIdentity());
   source.history.ends = source.history.logs;
-  source.expects_misplaced = begins_with_misplaced(source);
   publish_outline(source);
   give_to_lanes(source, source.partitions);
   parts_.types.make_addressable(source.type, logs_timeout);
   source.set_state(Source::State::running, "");
+  // The source is held until `start_reading`, and the type's messages need not wait for this.
+  source.expects_misplaced |= begins_with_misplaced(source);
+  publish_outline(source);
   return success();
 }
 
