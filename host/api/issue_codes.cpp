@@ -89,7 +89,7 @@ constexpr IssueCode all_issue_codes[] = {
          "their keys have been in several partitions, and newer records ran first, so states may be stale",
      .next_step =
          "check that each key has one producer, whose timestamps ascend; then let the handler ignore older "
-         "records and process them again, or rebuild the type with 'shoal source seek --reset-state'"},
+         "records and process them again, or pause the source and seek to its beginning with --reset-state"},
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",
      .command = "shoal status"},
@@ -305,7 +305,7 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "check that broker and its replication; the host tries it again after five minutes"},
     {.code = "partition_awaited",
      .message = "records are waiting so that they run in timestamp order",
-     .next_step = "find the host of that shard, and run 'shoal why TOPIC/PARTITION' there; if order does not "
+     .next_step = "run 'shoal why TOPIC/PARTITION', or look for an open transaction in it; if order does not "
                   "matter, apply source_order = \"arrival\" to the type",
      .command = "shoal shard list"},
     {.code = "future_timestamp",

@@ -3,6 +3,7 @@ come through. Method: each round has one record for each key, and each entity li
 
 import json
 import random
+import re
 import time
 import unittest
 
@@ -93,6 +94,23 @@ class Order(RoundsCase):
         self.assertEqual([0], self.rounds_of("1"))
         self.command(*skip, "--yes")
         self.host.wait_equal([0, 1, 2], lambda: self.rounds_of("1"), "the rounds")
+
+    def test_the_advice_of_a_refused_reset_works_in_a_join(self):
+        self.prepare(2, partitioner="number")
+        self.tables["journal"]["turn_size_max"] = "1MiB"
+        other = self.other_topic(1)
+        self.tables["sources"].append({**self.source, "name": "more", "topics": [other]})
+        oversized = json.dumps({"round": 0, "filling": random.Random(1).randbytes(550_000).hex()})
+        self.start()
+        self.produce(other, [("1", oversized, 0)])
+        self.why("record_misplaced")
+        self.produce(self.topic, [("0", '{"round": 1}', 1)])
+        self.host.wait_equal(1, lambda: self.host.source()["forwards_pending"], "the pending records")
+        self.command("source", "pause", "in", "more")
+        reset = ("source", "seek", "in", "more", "--to", "latest", "--reset-state", "--yes")
+        self.command(*re.search("'shoal (.*)'", self.command(*reset, code=1))[1].split())
+        self.host.wait(lambda: self.host.shoal(*reset)[0] == 0, "the records have run, and are erased")
+        self.assertEqual([], self.rounds_of("0"))
 
     def reorder(self):
         """The record of round 0 has the older timestamp, but is written when that of round 1 has run."""

@@ -140,8 +140,10 @@ Unread LaneFrontiers::unread_of(const MergedPartition& partition) const {
                            trusted_from_ms_);
 }
 
+// A single stopped partition is waited for. It holds up its whole topic, which the others would then
+// overtake.
 bool LaneFrontiers::has_failed(const MergedPartition& partition) {
-  return partition.own->has_failed() || (partition.reader->plan().is_held && !partition.source->is_starting);
+  return partition.reader->plan().is_held && !partition.source->is_starting;
 }
 
 std::int64_t LaneFrontiers::reported_until_ms(const MergedPartition& partition) const {

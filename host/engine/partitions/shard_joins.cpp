@@ -85,6 +85,8 @@ void ShardJoins::preview(const Join& join) {
     const bool is_postponed = is_suspended && resuming_ != &join;
     kafka::Preview next;
     if (blocked.empty() && !is_postponed) next = input.reader->peek(partition);
+    // Its forwarded records may be waiting for one of this join's.
+    if (blocked.has(Blocker::tell_window_full)) next.is_at_end = input.reader->preview(partition).is_at_end;
     partition.set_join(is_postponed || !next.timestamps_ms.empty() ? Joining::yielding : Joining::joined);
     previews_.push_back({next.timestamps_ms,
                          next.timestamps_ms.empty() && !next.is_at_end && is_worth_awaiting(input, blocked),

@@ -157,12 +157,18 @@ Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
   if (!type) return error(ErrorCode::unavailable, "type {} is not open yet", source().type);
   std::set<ShardId> fed;
   for (const auto& [partition, to] : targets) fed.insert(type->placement->shard_of(partition.second));
-  for (const management::SourceStatus& status : parts_.sources->status()) {
+  const std::vector<management::SourceStatus> statuses = parts_.sources->status();
+  std::string names;  // a forwarded record may wait for the backlog of any of these
+  for (const management::SourceStatus& status : statuses) {
+    if (status.type == source().type) names += (names.empty() ? "" : " ") + status.name;
+  }
+  for (const management::SourceStatus& status : statuses) {
     if (status.type == source().type && status.forwards_pending > 0) {
       return error(ErrorCode::refused,
                    "{} forwarded records are pending, and would run after the reset: to let them run now, "
-                   "first run 'shoal source seek {} --to latest --yes'",
-                   status.forwards_pending, status.name);
+                   "first run 'shoal source seek {} --to latest --yes', which skips all unread records, and "
+                   "repeat the reset when they have run",
+                   status.forwards_pending, names);
     }
     if (status.name != source().name || status.forwarding_cause.empty()) continue;
     if (targets.size() < parts_.sources->partitions_of(index_).size()) {

@@ -228,6 +228,28 @@ TEST_F(MergeStory, AnOwnRecordThatIsTooLargeForATellKeepsItsPlace) {
   EXPECT_EQ(world_.issue, "");
 }
 
+TEST_F(MergeStory, SuchARecordDoesNotWaitForAPartitionWhoseRecordsWaitForIt) {
+  world_.partition(0).records.push_back({"0", "large" + std::string(2 * log_record_bytes, ' '), 1});
+  world_.other_partition(0).records.assign(5, {"0", "x", 2});
+  world_.partition(2).is_stalled = true;
+  put(2, "oldest", 0);
+  world_.restart();
+  world_.settle();
+  world_.partition(2).is_stalled = false;
+  world_.settle();
+  EXPECT_EQ(world_.notes_of("0"), "large x x x x x ");
+}
+
+TEST_F(MergeStory, OtherTopicsWaitForAStoppedPartition) {
+  put(2, "oversized" + std::string(2 * log_record_bytes, ' '), 1);
+  put(0, "second", 2);
+  put_other("third", 3);
+  world_.restart();
+  EXPECT_EQ(notes(), "");
+  world_.skip_blockages();
+  EXPECT_EQ(notes(), "second third ");
+}
+
 TEST_F(MergeStory, WithoutABacklogOwnRecordsNeedNoTell) {
   world_.settle();
   for (int note = 0; note < 50; ++note) {
