@@ -182,7 +182,7 @@ class Advice(RoundsCase, ReshardingCase):
         self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2))
         return self.journal(self.host, "import", "--from", self.exported, *options, code=code)
 
-    def test_a_grown_topic_is_aligned_once_its_old_records_are_read(self):
+    def test_a_grown_topic_is_aligned_and_its_old_records_keep_their_order(self):
         self.prepare(4)
         self.send()
         self.start().wait_finished(len(KEYS))
@@ -190,8 +190,15 @@ class Advice(RoundsCase, ReshardingCase):
         self.send(5)
         self.grow(6)
         self.send(5)
+        self.source["misplaced_records"] = "hold"
         self.assertIn("--allow reorder", self.import_as("--set", "types.tally.shards=6", code=1))
         self.import_as("--set", "types.tally.shards=6", "--allow", "reorder", "--dry-run")
+        del self.source["misplaced_records"]
+        self.import_as("--set", "types.tally.shards=6")
+        self.host.start_ready()
+        self.expect()
+        self.assertEqual(0, self.host.stop())
+        self.source["group"] += ".again"
         self.import_as()
         self.host.start_ready()
         self.expect()

@@ -8,6 +8,7 @@
 #include "cluster/sharding/protocol/home.hpp"
 #include "host/config/source_keys.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/features/backup/export_files.hpp"
 #include "host/features/backup/reshard/record_split.hpp"
 #include "host/kafka/partitioner.hpp"
@@ -187,13 +188,16 @@ Result<void> check_partition_counts(const config::Config& config, const Layout& 
   return success();
 }
 
-// One shard runs all records in the order of their timestamps.
+// One shard runs all records in the order of their timestamps, and so do shards that merge forwarded ones.
 Result<void> check_backlog(const config::Config& config, const Layout& layout, const Bookmarks& topics,
                            std::span<const Bookmark> bookmarks) {
   if (layout.shard_count() == 1 || settings_of(config, layout.type).source_order != "timestamp")
     return success();
   for (const config::Source& source : config.sources) {
     if (source.type != layout.type || !config::why_keys_scatter(config, source).empty()) continue;
+    if (engine::are_forwards_merged() &&
+        misplaced_records_of(config, source) == config::MisplacedRecords::forward)
+      continue;
     for (const std::string& topic : topics.topics_of(source)) {
       std::vector<kafka::ScanStart> starts;
       for (Partition partition{0}; std::cmp_less(partition.value, topics.partition_count(topic));
