@@ -75,6 +75,7 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
     const auto next = consumer_->peek(partition.slot()).timestamps_ms;
     const auto later = std::ranges::find_if(next, [until_ms](std::int64_t ms) { return ms > until_ms; });
     records_max = std::min(records_max, static_cast<std::size_t>(later - next.begin()));
+    if (next.empty()) partition.note_empty();
     if (records_max == 0) return std::nullopt;
   }
   std::span<shoal_record> taken(records_.data(), std::min(records_max, partition.shard().record_capacity()));
