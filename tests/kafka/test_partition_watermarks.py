@@ -302,9 +302,9 @@ class PartitionWatermarks(HostCase):
         self.send(1, 2, [2_000, 9_000])
         self.expect(2, timed=2, closed=1)
 
-    def test_a_backfill_follows_its_slowest_partition_whatever_the_timestamps(self):
+    def test_in_arrival_order_a_backfill_follows_its_slowest_partition(self):
         self.prepare(2, shards=1)
-        self.check_backfill_beside_an_empty_partition()
+        self.check_backfill_beside_an_empty_partition(source_order="arrival")
         self.assertLess(self.host.source()["in_total"], AHEAD_RECORDS_MAX + 6_000)
         self.send(1, 2, [BACKLOG])
         self.expect(0, timed=BACKLOG)

@@ -66,12 +66,14 @@ TEST(SourceConsistency, ScatteredRecordsNeedForwarding) {
   good(join + "[types.aircraft]\nshards = 1");
 }
 
-TEST(SourceConsistency, IntegerKeysNeedTheirPartitioner) {
+TEST(SourceConsistency, IntegerKeysNeedTheirPartitionerOrForwarding) {
   const std::string keys = "key_format = 'long'\ntopics = ['a', 'b']\n";
   good(keys);
   good(keys + "[types.aircraft]\npartitioner = 'crc32-long'");
-  EXPECT_THAT(bad(source("a", keys + "[types.aircraft]\npartitioner = 'crc32'")), HasSubstr("crc32-long"));
-  EXPECT_THAT(bad(source("a", keys) + source("b", "")), HasSubstr("unlike another source"));
+  good(keys + "[types.aircraft]\npartitioner = 'crc32'");  // it forwards
+  const std::string holds = keys + "misplaced_records = 'hold'\n";
+  EXPECT_THAT(bad(source("a", holds + "[types.aircraft]\npartitioner = 'crc32'")), HasSubstr("crc32-long"));
+  EXPECT_THAT(bad(source("a", holds) + source("b", "")), HasSubstr("unlike another source"));
 }
 
 TEST(SourceConsistency, ATopicFeedsADurableTypeTwiceUnderAnOffsetsName) {
