@@ -48,9 +48,9 @@ TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {
   }
 }
 
-// In these, alignment paused the record that would have unstashed the input that held the watermark.
+// In such runs, alignment can pause the record that would unstash the input that holds the watermark.
 TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
-  for (const std::uint64_t seed : {66U, 76U, 168U, 280U})
+  for (const std::uint64_t seed : {66U, 76U, 188U, 202U, 280U})
     EXPECT_THAT(expect_no_violation({seed}).situations, testing::IsSupersetOf({"stash", "full memory"}));
 }
 
