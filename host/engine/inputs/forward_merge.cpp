@@ -95,8 +95,8 @@ void ForwardMerge::begin(const TypeFrontiers& type, Shard& shard, Purpose purpos
   }
 }
 
-// Of records with equal timestamps, that of the first topic goes first. Within a topic, the shard's own
-// partitions do, since a growth moves keys out of them.
+// Ties between timestamps are broken by the topic's name. Within a topic, the shard's own partitions have
+// priority, since a growth moves keys out of them.
 void ForwardMerge::read(Cursor& cursor) const {
   cursor.pick.tell = &cursor.pick.queue->at(cursor.at);
   const ForwardedRecord forwarded(to_view(cursor.pick.tell->body()));

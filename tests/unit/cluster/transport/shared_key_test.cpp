@@ -71,27 +71,41 @@ TEST_F(SharedKeyTest, AKeylessNodeIsHeardOnlyUntilTheKeyIsRequired) {
   EXPECT_EQ(listener.transport().counters().messages_in[index_of(Channel::user)], 0U);
 }
 
+// Stops a node just before it checks a keyless peer's user. It must outlive the node.
+class HeldCheck {
+ public:
+  Options added_to(Options options) {
+    options.shared_key->is_required = [this] {
+      has_begun_ = true;
+      is_held_.wait(true);
+      return false;
+    };
+    return options;
+  }
+  bool has_begun() const { return has_begun_; }
+  void release() {
+    is_held_ = false;
+    is_held_.notify_all();
+  }
+
+ private:
+  std::atomic<bool> has_begun_{false};
+  std::atomic<bool> is_held_{true};
+};
+
 TEST_F(SharedKeyTest, AKeylessHelloIsRefusedIfItsConnectionEndsBeforeTheCheck) {
-  std::atomic<bool> is_checking{false};
-  std::atomic<bool> is_held{true};
-  Options options = keyed("b", 2, secret_);
-  options.shared_key->is_required = [&] {
-    is_checking = true;
-    is_held.wait(true);
-    return false;
-  };
-  TestNode b(options);
+  HeldCheck check;
+  TestNode b(check.added_to(keyed("b", 2, secret_)));
   {
     RawPeer gone(b.address());
     gone.send(encode(Hello{"test", {"gone", "127.0.0.1:1", cluster::Uid{9}}}));
-    EXPECT_TRUE(a_.wait([&] { return is_checking.load(); }));
+    EXPECT_TRUE(a_.wait([&] { return check.has_begun(); }));
   }
   EXPECT_TRUE(a_.wait([&] { return !has_accepted_connection(b.address()); }));
   TestNode old(node_options("old", 3));
   EXPECT_TRUE(old.send(b, "in"));
   EXPECT_TRUE(a_.wait([&] { return has_accepted_connection(b.address()); }));
-  is_held = false;
-  is_held.notify_all();
+  check.release();
   EXPECT_TRUE(b.wait_for_warning("'gone' at 127.0.0.1:1 is refused: its connection may have ended"));
   EXPECT_TRUE(b.wait_for_text("in"));
 }
@@ -106,28 +120,20 @@ int connection_to(const std::string& address) {
 }
 
 TEST_F(SharedKeyTest, AKeylessWelcomeIsRefusedIfItsDescriptorIsReusedBeforeTheCheck) {
-  std::atomic<bool> is_checking{false};
-  std::atomic<bool> is_held{true};
-  Options options = keyed("b", 2, secret_);
-  options.shared_key->is_required = [&] {
-    is_checking = true;
-    is_held.wait(true);
-    return false;
-  };
-  TestNode b(options);
+  HeldCheck check;
+  TestNode b(check.added_to(keyed("b", 2, secret_)));
   TestNode own(node_options("own", 4));
   EXPECT_TRUE(own.send_and_wait(a_, "in"));
   std::optional<TestNode> gone(std::in_place, node_options("gone", 3));
   const std::string address = gone->address();
   EXPECT_TRUE(b.send(address, "out"));
-  EXPECT_TRUE(a_.wait([&] { return is_checking.load(); }));
+  EXPECT_TRUE(a_.wait([&] { return check.has_begun(); }));
   const int descriptor = connection_to(address);
   gone.reset();
   EXPECT_TRUE(a_.wait([&] { return ::fcntl(descriptor, F_GETFD) < 0; }));
   const Descriptor reused(::fcntl(connection_to(a_.address()), F_DUPFD_CLOEXEC, descriptor));
   EXPECT_EQ(reused.number(), descriptor);
-  is_held = false;
-  is_held.notify_all();
+  check.release();
   EXPECT_TRUE(b.wait_for_warning(address + " is refused: it has no key, and its connection ended"));
   EXPECT_EQ(b.transport().counters().connections_made, 0U);
 }
