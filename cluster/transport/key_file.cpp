@@ -7,7 +7,7 @@
 namespace shoal::transport {
 
 Result<std::string> read_key_file(const std::filesystem::path& path) {
-  return read_file(path, key_file_bytes_max, FileKind::any);
+  return read_text_file(path, key_file_bytes_max, FileKind::any);
 }
 
 std::vector<FileLine> lines_of(std::string_view text) {

@@ -12,7 +12,7 @@ namespace shoal::transport {
 
 inline constexpr std::size_t key_file_bytes_max = 1024 * 1024;
 
-// Fails as `read_file` does.
+// Fails as `read_text_file` does.
 Result<std::string> read_key_file(const std::filesystem::path& path);
 
 struct FileLine {

@@ -54,9 +54,9 @@ bool localize(Document::Element& module, const Document& listed, const fs::path&
   return path.has_value();
 }
 
-Result<std::string> read_text(const fs::path& file) {
-  constexpr std::size_t bytes_max = 16 * 1024 * 1024;  // `read_document` explains its own, lower limit
-  Result<std::string> text = read_file(file, bytes_max, FileKind::any);
+constexpr std::size_t application_file_bytes_max = 16 * 1024 * 1024;  // `read_document` has a lower limit
+
+Result<std::string> with_file_advice(Result<std::string> text) {
   if (!text) return error(ErrorCode::bad_config, "{}: name an application's file", text.error().message);
   return text;
 }
@@ -66,7 +66,7 @@ fs::path directory_of(const fs::path& file) { return file.has_parent_path() ? fi
 }  // namespace
 
 Result<Document> read_application_file(const fs::path& file) {
-  SHOAL_TRY(text, read_text(file));
+  SHOAL_TRY(text, with_file_advice(read_text_file(file, application_file_bytes_max, FileKind::any)));
   return config::read_document(text, file.string(), directory_of(file));
 }
 
@@ -94,7 +94,10 @@ Result<SavedApplication> save_application_file(const fs::path& file,
     return error(ErrorCode::not_found, "the cluster has no application: deploy one with `shoal apply`");
   std::error_code ignored;
   const fs::file_status status = fs::status(file, ignored);
-  SHOAL_TRY(text, fs::exists(status) ? read_text(file) : std::string());
+  // The edit preserves a byte order mark.
+  SHOAL_TRY(text, fs::exists(status)
+                      ? with_file_advice(read_file(file, application_file_bytes_max, FileKind::any))
+                      : std::string());
   // This also refuses to overwrite a host's file.
   SHOAL_TRY(listed, config::read_document(text, file.string(), directory_of(file)));
   SHOAL_TRY(document, config::read_document(overview.document, "the cluster's application"));

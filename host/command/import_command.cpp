@@ -20,6 +20,7 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/process/exit_code.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 
 namespace shoal::command {
 namespace {
@@ -55,7 +56,7 @@ bool read_import_line(std::FILE* input, std::string& line) {
 Result<std::optional<management::Edit>> parse_import_line(std::string_view line) {
   if (line.size() > import_line_bytes_max)
     return error(ErrorCode::invalid_argument, "the line exceeds {} bytes", import_line_bytes_max);
-  line = management::without_byte_order_mark(line);
+  line = detail::without_byte_order_mark(line);
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return std::nullopt;
   SHOAL_TRYV(management::check_json(line, management::json_depth_max - 2));  // the request adds two levels
   management::Edit edit;

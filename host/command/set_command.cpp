@@ -8,6 +8,7 @@
 #include "host/command/command_options.hpp"
 #include "host/command/output/edit_text.hpp"
 #include "host/process/exit_code.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 
 namespace shoal::command {
 namespace {
@@ -29,7 +30,7 @@ Result<std::string> read_set_body(const std::string& argument) {
     body.resize(static_cast<std::size_t>(std::cin.gcount()));
   }
   if (body.size() > set_body_bytes_max) return error(ErrorCode::invalid_argument, "the value exceeds 1 MiB");
-  const std::string_view json = management::without_byte_order_mark(body);
+  const std::string_view json = detail::without_byte_order_mark(body);
   SHOAL_TRYV(check_json(json));
   return std::string(json);
 }

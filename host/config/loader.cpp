@@ -18,7 +18,7 @@ constexpr std::size_t config_file_bytes_max = 16 * 1024 * 1024;
 Result<Loaded> load(const LoadOptions& options) {
   if (!options.file) return load_text("", options);
   const auto text =
-      read_file(options.working_directory / *options.file, config_file_bytes_max, FileKind::any);
+      read_text_file(options.working_directory / *options.file, config_file_bytes_max, FileKind::any);
   if (!text)
     return error(ErrorCode::bad_config, "{}: check --config and the file's permissions",
                  text.error().message);

@@ -20,7 +20,7 @@ Result<std::string> read_schema_file(const std::filesystem::path& path) {
   std::error_code failure;
   if (std::filesystem::file_size(path, failure) > document_bytes_max && !failure)
     return refuse("is larger than an application may be: register it yourself, and remove the key");
-  Result<std::string> text = read_file(path, document_bytes_max);
+  Result<std::string> text = read_text_file(path, document_bytes_max);
   if (!text) return refuse("cannot be read: check the path and its permissions");
   if (text.value().empty() || !detail::is_utf8(text.value()))
     return refuse("must contain a schema, as UTF-8 text");

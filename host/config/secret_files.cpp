@@ -38,14 +38,15 @@ std::string_view secret_of_file_key(std::string_view key) {
 }
 
 Result<std::string> read_secret_file(const std::filesystem::path& path) {
-  Result<std::string> read = read_file(path, secret_bytes_max);
+  Result<std::string> read = read_text_file(path, secret_bytes_max);
   if (!read)
     return error(ErrorCode::bad_config, "{}: check the path and its permissions", read.error().message);
   std::string text = std::move(read).value();
   text.erase(text.find_last_not_of("\r\n") + 1);
   if (text.empty()) return bad_secret_file(path, "is empty: write the secret into it");
   if (!detail::is_utf8(text) || text.find('\0') != std::string::npos)
-    return bad_secret_file(path, "is not UTF-8 text: encode a binary secret, for example in Base64");
+    return bad_secret_file(
+        path, "is not UTF-8 text: save it as UTF-8, or encode a binary secret, for example in Base64");
   return text;
 }
 

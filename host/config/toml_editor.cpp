@@ -3,13 +3,12 @@
 #include <algorithm>
 
 #include "host/config/toml_text.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 
 namespace shoal::config {
 namespace {
 
 using ItemKind = TomlOutline::Item::Kind;
-
-constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
 
 std::size_t common_size(const TomlPath& left, const TomlPath& right) {
   return static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
@@ -42,7 +41,7 @@ const TomlOutline::Item* last_entry_of(const TomlOutline& outline, const TomlPat
 }  // namespace
 
 TomlEditor::TomlEditor(std::string_view text)
-    : byte_order_mark_(text.starts_with(utf8_mark) ? utf8_mark : ""),
+    : byte_order_mark_(text.starts_with(detail::byte_order_mark) ? detail::byte_order_mark : ""),
       text_(text.substr(byte_order_mark_.size())),
       newline_(text.find("\r\n") == std::string_view::npos ? "\n" : "\r\n"),
       outline_(outline_of(text_)) {}

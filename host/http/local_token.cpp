@@ -38,7 +38,7 @@ bool LocalToken::is_in(std::string_view authorization) const {
 }
 
 std::optional<StoredToken> read_local_token(const std::filesystem::path& file, std::uint16_t port) {
-  const Result<std::string> text = read_file(file, local_token_bytes_max);
+  const Result<std::string> text = read_text_file(file, local_token_bytes_max);
   if (!text) return std::nullopt;
   const std::string token = text.value().substr(0, text.value().find('\n'));
   const std::size_t at = token.find('@');

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t pem_bytes_max = 1024 * 1024;
 
 Result<std::string> read_pem(std::string_view key, const std::filesystem::path& path) {
-  Result<std::string> text = read_file(path, pem_bytes_max);
+  Result<std::string> text = read_text_file(path, pem_bytes_max);
   if (text) return text;
   return error(ErrorCode::bad_config, "{} {}; name a PEM file that this user may read", key,
                text.error().message);

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/units.hpp"
 #include "shoal/errors.hpp"
 
@@ -75,9 +76,11 @@ std::optional<std::string> Settings::read_secret() const {
   std::ifstream file;
   if (is_readable_file(*path)) file.open(*path);
   text.resize(static_cast<std::size_t>(file.read(text.data(), secret_bytes_max).gcount()));
+  text = std::string(detail::without_byte_order_mark(text));
   text.erase(text.find_last_not_of("\r\n") + 1);
-  if (!text.empty() && file.eof() && is_one_line(text)) return text;
-  throw Retry("the schema registry's credentials cannot be read: " + *path + " must be a file with one line");
+  if (!text.empty() && file.eof() && is_one_line(text) && text.find('\0') == std::string::npos) return text;
+  throw Retry("the schema registry's credentials cannot be read: " + *path +
+              " must be a file with one line of UTF-8");
 }
 
 }  // namespace shoal::registry

@@ -117,7 +117,7 @@ Result<void> DemoCluster::start_kafka() {
   SHOAL_TRYV(supervisor_.start(kafka_process, std::move(words)));
   runs_kafka_ = true;
   SHOAL_TRYV(await(kafka_process, [&]() -> Result<void> {
-    const Result<std::string> line = read_file(file, config::document_bytes_max);
+    const Result<std::string> line = read_text_file(file, config::document_bytes_max);
     if (!line) return error(ErrorCode::unavailable, "it has not written its address");
     bootstrap_servers_ = line.value().substr(0, line.value().find('\n'));
     return success();
@@ -236,7 +236,7 @@ Result<void> DemoCluster::add_pipeline() {
   say("shoal apply, with a second pipeline that reads the alerts");
   SHOAL_TRY(module, read_local_module(installation_.modules / "airport.so"));
   SHOAL_TRY(running, client.call(endpoints::show_application, {}));
-  SHOAL_TRY(pipeline, read_file(pipeline_file(), config::document_bytes_max));
+  SHOAL_TRY(pipeline, read_text_file(pipeline_file(), config::document_bytes_max));
   std::ostringstream document;
   document << running.value.document
            << fmt::format("\n[[modules]]\npath = \"{}\"\nsha256 = \"{}\"\n", module.name, module.sha256)

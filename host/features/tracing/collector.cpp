@@ -46,7 +46,7 @@ Result<management::HttpHeaders> read_headers(const std::filesystem::path& file) 
 
 Result<void> Collector::check_files() const {
   SHOAL_TRYV(read_headers(settings_.headers_file));
-  if (settings_.ca_file.empty() || read_file(settings_.ca_file, ca_file_bytes_max)) return success();
+  if (settings_.ca_file.empty() || read_text_file(settings_.ca_file, ca_file_bytes_max)) return success();
   return error(ErrorCode::bad_config, "tracing.ca_file: {} must be a readable PEM file",
                settings_.ca_file.string());
 }

@@ -49,10 +49,10 @@ class Project:
     def __init__(self, source: Path) -> None:
         self.directory = source if source.is_dir() else source.parent
         self.settings_file = self.directory / "pyproject.toml"
-        text = self.settings_file.read_text(encoding="utf-8") if self.settings_file.exists() else ""
         try:
+            text = self.settings_file.read_text(encoding="utf-8-sig") if self.settings_file.exists() else ""
             settings = msgspec.convert(tomllib.loads(text), Pyproject)
-        except (tomllib.TOMLDecodeError, msgspec.ValidationError) as error:
+        except (UnicodeDecodeError, tomllib.TOMLDecodeError, msgspec.ValidationError) as error:
             raise PackError(f"{self.settings_file}: {error}") from None
         self.metadata, self.options = settings.project, settings.tool.shoal
         if source.is_dir() and not (self.options.main or self.metadata.name):

@@ -108,7 +108,7 @@ class Connection(RegistryCase):
         self.expect_why("rejects the credentials")
         os.unlink(self.folder / "secret")
         self.expect_why("credentials cannot be read")
-        self.write("secret", SECRET + "\r\n")
+        self.write("secret", f"\ufeff{SECRET}\r\n")
         self.expect(*self.probes)
 
     def test_a_password_rotates(self):

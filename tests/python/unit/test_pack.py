@@ -17,6 +17,10 @@ def packed(folder, files):
         return {one.name.removeprefix("data/app/"): archive.extractfile(one).read() for one in archive}
 
 
+def test_the_project_file_may_start_with_a_byte_order_mark(tmp_path):
+    assert b"my-app\0" in packed(tmp_path, {"pyproject.toml": "\ufeff" + PROJECT})["module.so"]
+
+
 def test_imports_are_followed(tmp_path):
     used = {"my_app.py": "def f():\n import rules", "rules.py": "from tables.a import b", "model.bin": ""}
     used |= {"tables/a.py": "import json, my_app", "tables/rates.csv": ""}

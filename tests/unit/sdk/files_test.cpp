@@ -46,6 +46,16 @@ TEST_F(FilesTest, AFileIsReadUpToItsBound) {
   EXPECT_EQ(entry_count(), 1);
 }
 
+TEST_F(FilesTest, OnlyALeadingByteOrderMarkIsNotText) {
+  const std::string mark = "\xEF\xBB\xBF";
+  for (const std::string& text : {std::string(), std::string("a\r\n"), "a" + mark}) {
+    for (const std::string& bytes : {text, mark + text}) {
+      ASSERT_TRUE(replace_file(file_, bytes));
+      EXPECT_EQ(read_text_file(file_, 100).value(), text);
+    }
+  }
+}
+
 TEST_F(FilesTest, OnlyAMissingFileIsNotFound) {
   expect_failure(read_file(file_, 1), ErrorCode::not_found, "No such file");
   for (const char* target : {"file", "nothing"}) {

@@ -19,6 +19,7 @@
 
 #include "shoal/base/descriptor.hpp"
 #include "shoal/base/result.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 
 namespace shoal {
 
@@ -84,6 +85,13 @@ inline Result<std::string> read_file(const std::filesystem::path& path, std::siz
   if (bytes_max % mebibyte == 0)
     return error(ErrorCode::failed, "{} is larger than {} MiB", path.native(), bytes_max / mebibyte);
   return error(ErrorCode::failed, "{} is larger than {} bytes", path.native(), bytes_max);
+}
+
+// Like `read_file`, for a file that a person may have saved. A byte order mark is not part of the text.
+inline Result<std::string> read_text_file(const std::filesystem::path& path, std::size_t bytes_max,
+                                          FileKind kind = FileKind::regular) {
+  SHOAL_TRY(bytes, read_file(path, bytes_max, kind));
+  return std::string(detail::without_byte_order_mark(bytes));
 }
 
 // Makes a file's content, or a directory's entries, durable.

@@ -41,6 +41,13 @@ class SecretFilesTest : public testing::Test {
   LoadOptions options_;
 };
 
+TEST_F(SecretFilesTest, AByteOrderMarkIsNotPartOfASecret) {
+  write_secret("\xEF\xBB\xBFhunter2\r\n");
+  EXPECT_EQ(read_secret_file(directory_ / "etc/secret").value(), "hunter2");
+  write_secret({"\xFF\xFEh\0i\0", 6});
+  EXPECT_THAT(error_of(kafka_), HasSubstr("save it as UTF-8"));
+}
+
 TEST_F(SecretFilesTest, KafkaModulesAndTypesGetTheContent) {
   options_.environment = {{"SHOAL_KAFKA__CLIENT__SSL__KEY__PASSWORD_FILE", "secret"}};
   const auto loaded = load_text(kafka_ + R"(
