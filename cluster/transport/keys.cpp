@@ -10,6 +10,7 @@
 #include "cluster/transport/key_file.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/files.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::transport {
 
@@ -103,9 +104,9 @@ Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
   const mode_t forbidden = file.st_uid == 0 ? others_mode & ~group_read_mode : others_mode;
   if ((file.st_mode & forbidden) != 0) {
     return error(ErrorCode::bad_config,
-                 "{0} holds a secret key but is readable by others: chmod 600 {0}, and generate a new key if "
+                 "{} holds a secret key but is readable by others: chmod 600 {}, and generate a new key if "
                  "it may have leaked",
-                 path.string());
+                 path.string(), shell_word(path.string()));
   }
   KeyPair pair;
   bool has_public = false;

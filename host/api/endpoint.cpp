@@ -10,7 +10,7 @@ namespace shoal::management {
 namespace {
 
 std::string parameter_text(Value value) {
-  return value.kind() == Value::Kind::string ? percent_encode(value.string()) : write_json(value);
+  return value.kind() == Value::Kind::string ? value.string() : write_json(value);
 }
 
 void append_query(std::string& query, const Field& field, Value value) {
@@ -19,7 +19,7 @@ void append_query(std::string& query, const Field& field, Value value) {
   } else if (value.kind() != Value::Kind::boolean || value.boolean()) {
     const bool is_enum = value.kind() == Value::Kind::integer && !field.names.empty();
     query.append(query.empty() ? "?" : "&").append(field.name).append("=");
-    query.append(is_enum ? name_of(field.names, value.integer()) : parameter_text(value));
+    query.append(is_enum ? name_of(field.names, value.integer()) : query_encode(parameter_text(value)));
   }
 }
 
@@ -70,8 +70,8 @@ EncodedRequest encode_request(const Operation& operation, Value request) {
   std::size_t next = 0;
   for (const std::string_view segment : split_path(operation.path)) {
     path += '/';
-    path +=
-        parameter_name(segment).empty() ? std::string(segment) : parameter_text(fields.path[next++].value);
+    path += parameter_name(segment).empty() ? std::string(segment)
+                                            : percent_encode(parameter_text(fields.path[next++].value));
   }
   std::string query;
   for (const Field& field : fields.query) {

@@ -6,6 +6,7 @@
 #include <ctime>
 
 #include "host/api/percent.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::management {
 
@@ -40,21 +41,17 @@ std::string entity_subject(std::string_view type, std::uint32_t shard, std::stri
   return fmt::format("{} {}", type, percent_encode(id));
 }
 
-std::string shell_word(std::string_view word) {
-  constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@%";
-  if (!word.empty() && word.find_first_not_of(plain) == std::string_view::npos) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
+// The command line's parser takes a word with a leading "-" for an option, and "++" for a separator.
+std::string id_word(std::string_view encoded_id) {
+  if (encoded_id != "++" && !encoded_id.starts_with('-')) return shell_word(encoded_id);
+  return shell_word(fmt::format("%{:02X}{}", int{encoded_id.front()}, encoded_id.substr(1)));
 }
 
-// An id that looks like an option stays in one word with its type.
 std::string why_command(std::string_view subject) {
   const std::size_t space = subject.find(' ');
-  if (space == std::string_view::npos || subject.substr(space + 1).starts_with('-'))
-    return "shoal why " + shell_word(subject);
+  if (space == std::string_view::npos) return "shoal why " + shell_word(subject);
   return fmt::format("shoal why {} {}", shell_word(subject.substr(0, space)),
-                     shell_word(subject.substr(space + 1)));
+                     id_word(subject.substr(space + 1)));
 }
 
 }  // namespace shoal::management

@@ -23,8 +23,9 @@ std::string utc_text(std::int64_t unix_ms);
 std::string entity_subject(std::string_view type, std::uint32_t shard, std::string_view id,
                            std::size_t id_bytes);
 
-// Quotes a word for a POSIX shell, if necessary. Ids come from Kafka records, and operators paste commands.
-std::string shell_word(std::string_view word);
+// Returns a percent-encoded id as a word of an advised command. Ids come from Kafka records, and operators
+// paste commands.
+std::string id_word(std::string_view encoded_id);
 // Returns the command line that explains a subject.
 std::string why_command(std::string_view subject);
 

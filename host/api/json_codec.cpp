@@ -92,7 +92,7 @@ class JsonReader {
         kind == Value::Kind::string || !field.names.empty() || field.encoding == Field::Encoding::decimal;
     if (wants_string != json.starts_with('"')) return mismatch(value, field);
     std::string text = wants_string ? json_string(json) : std::string(json);
-    if (field.encoding == Field::Encoding::percent) text = percent_decode(text).value_or(text);
+    if (field.encoding == Field::Encoding::percent) text = percent_decode_leniently(text);
     return read_scalar(text, value, field);
   }
 

@@ -1,5 +1,6 @@
 #include "host/api/percent.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 
@@ -20,14 +21,12 @@ constexpr std::array<bool, 256> stands_in_segment = [] {
   return table;
 }();
 
-}  // namespace
-
-std::string percent_encode(std::string_view bytes) {
+std::string encode_also(std::string_view reserved, std::string_view bytes) {
   std::string text;
   text.reserve(bytes.size());
   for (const char byte : bytes) {
     const auto value = static_cast<unsigned char>(byte);
-    if (stands_in_segment[value]) {
+    if (stands_in_segment[value] && reserved.find(byte) == std::string_view::npos) {
       text.push_back(byte);
       continue;
     }
@@ -37,6 +36,12 @@ std::string percent_encode(std::string_view bytes) {
   }
   return text;
 }
+
+}  // namespace
+
+std::string percent_encode(std::string_view bytes) { return encode_also("", bytes); }
+
+std::string query_encode(std::string_view bytes) { return encode_also("&+;=", bytes); }
 
 std::optional<std::string> percent_decode(std::string_view text) {
   std::string bytes;
@@ -53,6 +58,16 @@ std::optional<std::string> percent_decode(std::string_view text) {
     index += 2;
   }
   return bytes;
+}
+
+std::string percent_decode_leniently(std::string_view text) {
+  return percent_decode(text).value_or(std::string(text));
+}
+
+std::optional<std::string> query_decode(std::string_view text) {
+  std::string spaced(text);
+  std::ranges::replace(spaced, '+', ' ');
+  return percent_decode(spaced);
 }
 
 }  // namespace shoal::management

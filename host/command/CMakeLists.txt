@@ -73,6 +73,7 @@ shoal_library(shoal_command
     output/progress_line.cpp
     output/report.cpp
     output/terminal.cpp
+    output/terminal_text.cpp
     output/top_view.cpp
     output/turn_text.cpp
     output/watch.cpp

@@ -11,6 +11,7 @@
 #include "host/api/percent.hpp"
 #include "host/config/duration.hpp"
 #include "shoal/base/numbers.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 
 namespace shoal::command {
 namespace {
@@ -146,18 +147,20 @@ Result<std::pair<std::string, std::string>> read_assignment(std::string_view tex
 std::string setting_json(std::string_view text) {
   // Longer text is not parsed: it is rejected later anyway, and may be nested too deeply to serialize.
   const bool is_json =
-      text.size() <= sharding::choice_bytes_max && check_json(management::without_byte_order_mark(text));
+      text.size() <= sharding::choice_bytes_max && check_json(detail::without_byte_order_mark(text));
   const nlohmann::json value = is_json ? nlohmann::json::parse(text) : nlohmann::json(text);
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 Result<void> check_json(std::string_view text) {
-  if (management::check_json(text, SIZE_MAX)) return success();
-  return wrong(text, "JSON: write one value, such as '{\"minutes\": 5}'");
+  const Result<void> checked = management::check_json(text, SIZE_MAX);
+  if (checked) return success();
+  return error(ErrorCode::invalid_argument, "{}: write one value, such as '{{\"minutes\": 5}}'",
+               checked.error().message);
 }
 
 Result<std::string> read_entity_id(std::string_view text) {
-  return management::percent_decode(text).value_or(std::string(text));
+  return management::percent_decode_leniently(text);
 }
 
 }  // namespace shoal::command

@@ -6,6 +6,7 @@
 #include "host/api/problem_document.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
+#include "host/command/output/terminal_text.hpp"
 #include "host/http/http_client.hpp"
 #include "host/http/local_token.hpp"
 
@@ -84,7 +85,8 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
                              address_of(*this), read.error().message)};
     }
   }
-  return operation.content_type == "application/json" ? on_one_line(response.body) : response.body;
+  return operation.content_type == "application/json" ? on_one_line(response.body)
+                                                      : escaped_lines(response.body);
 }
 
 // A host that does not recognize this user names its local token. A refused request has not run, and so can

@@ -12,6 +12,7 @@
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/local_cluster.hpp"
+#include "host/command/output/report.hpp"
 #include "host/config/explain.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/credential_watch.hpp"
@@ -65,7 +66,7 @@ void add_check_config(const Command& command) {
     SHOAL_TRY(loaded, read_configuration(source, command.process()));
     std::ranges::move(process::permission_warnings(loaded.config), std::back_inserter(loaded.warnings));
     // Only the errors of the host's components are of interest, not their log.
-    for (const std::string& warning : loaded.warnings) std::cerr << "shoal: warning: " << warning << "\n";
+    for (const std::string& warning : loaded.warnings) report("warning: " + warning);
     spdlog::set_level(spdlog::level::off);
     SHOAL_TRYV(control::check_start(loaded.config, loaded.document));
     std::cout << (source.file ? source.file->string() : "the configuration") << ": ok\n";

@@ -15,13 +15,14 @@
 #include "host/config/names.hpp"
 #include "host/process/exit_code.hpp"
 #include "shoal/base/files.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::command {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Quotes a text for CMake. The result is also valid in a POSIX shell.
+// Quotes a text for CMake.
 std::string double_quoted(const std::string& text) {
   std::string quoted = "\"";
   for (const char character : text) {
@@ -55,7 +56,7 @@ constexpr std::size_t template_bytes_max = 1024 * 1024;
 Result<void> instantiate(const fs::path& source, const fs::path& directory,
                          const Placeholders& placeholders) {
   const fs::path target = directory / (source.extension() == ".in" ? source.stem() : source.filename());
-  SHOAL_TRY(text, read_file(source, template_bytes_max));
+  SHOAL_TRY(text, read_text_file(source, template_bytes_max));
   if (std::ofstream(target) << filled_in(text, placeholders) << std::flush) return success();
   return error(ErrorCode::failed, "cannot write {}: check the directory's permissions and the free space",
                target.string());
@@ -97,7 +98,7 @@ Exit create_counter_project(const fs::path& directory, const Language& language)
   }
   SHOAL_TRYV(write_project(directory, language, {language.counter_template}, {}));
   std::cout << "Created a project with the module `counter`. Try it, and see its README.md for more:\n"
-            << "  cd " << double_quoted(directory.string()) << "\n"
+            << "  cd " << shell_word(directory.string()) << "\n"
             << language.first_commands << "  shoal run --config host.toml &\n"
             << "  until shoal status >/dev/null 2>&1; do sleep 0.2; done\n"
             << "  shoal apply app.toml --yes\n"
@@ -114,7 +115,7 @@ Exit create_topic_project(fs::path directory, const Language& language, const To
       write_project(directory, language, {"topic-template", language.topic_template}, project.placeholders));
   for (const std::string& warning : project.warnings) report("warning: " + warning);
   std::cout << project.summary << "\nCreated a project with the entity type `" << name << "`. Run it:\n"
-            << "  shoal dev module " << double_quoted(directory.string()) << "\n"
+            << "  shoal dev module " << shell_word(directory.string()) << "\n"
             << "Then see your data from another terminal:\n"
             << "  shoal entity list " << name << " --states\n";
   return process::exit_ok;

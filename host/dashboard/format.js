@@ -44,9 +44,12 @@ export const work = (us) => percent(us, 1e6);
 
 // Quotes a word for a POSIX shell, so that a copied command cannot run what an id contains.
 export const quoted = (word) => (/^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-// Commands percent-decode an id, which also keeps control characters out of the terminal.
+// Returns an id as one segment of a URL. As in a command, the id is percent-encoded, or else taken literally.
+export const idSegment = (id) =>
+  /%(?![\da-f]{2})/i.test(id) ? encodeURIComponent(id) : id.replace(/[^%]+/g, encodeURIComponent);
+// The encoding also keeps control characters out of the terminal, and an id from looking like an option.
 export const entityWords = (type, id) =>
-  `${quoted(type)} ${quoted(id.replace(/[%\p{C}]/gu, encodeURIComponent).replace(/^-/, "%2D"))}`;
+  `${quoted(type)} ${quoted(idSegment(id).replace(/^-/, "%2D"))}`;
 
 // The API percent-encodes ids. One that is not UTF-8 stays encoded.
 export function decodedId(id) {

@@ -10,5 +10,6 @@ export function link(view, options = {}) {
   return `#/${view}${query && "?"}${query.replaceAll("%2F", "/")}`;
 }
 
-// `about` is a host, a type, a shard, a partition or an entity, as `shoal why` takes it.
+// `about` is a host, a type, a shard, a partition or an entity, as `shoal why` takes it. An entity's
+// id is therefore percent-encoded.
 export const whyLink = (about) => link("why", { about });

@@ -106,7 +106,7 @@ void describe(Fields& fields, AnyList& list) {
 Result<std::string> id_of_item(std::string_view item) {
   EntityPath entity;
   SHOAL_TRYV(read_reply(item, item.starts_with('{') ? value_of(entity) : value_of(entity.id)));
-  return percent_decode(entity.id).value_or(entity.id);
+  return percent_decode_leniently(entity.id);
 }
 
 class ListMerger : public Merger {

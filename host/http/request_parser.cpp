@@ -5,22 +5,21 @@
 #include <vector>
 
 #include "host/api/json_codec.hpp"
-#include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
 #include "host/http/request_guard.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/names.hpp"
 
 namespace shoal::management {
 namespace {
 
-Result<std::string> decode_parameter(std::string_view text) {
-  std::optional<std::string> decoded = percent_decode(text);
+Result<std::string> well_encoded(std::optional<std::string> decoded) {
   if (decoded) return std::move(*decoded);
   return error(ErrorCode::invalid_argument, "a % in the URL is not followed by two hex digits");
 }
 
 Result<void> parse_path_parameter(std::string_view encoded, const Field& field) {
-  SHOAL_TRY(text, decode_parameter(encoded));
+  SHOAL_TRY(text, well_encoded(percent_decode(encoded)));
   Result<void> read = read_parameter(text, field);
   if (field.resource.empty()) return read;
   if (read && (field.value.kind() != Value::Kind::string || shoal::detail::is_type_name(text))) return read;
@@ -50,11 +49,10 @@ Error unknown_parameter(std::string_view name, std::span<const Field> fields) {
                known);
 }
 
-// A bool parameter is a flag: it is true if present.
+// A bool parameter without a value is true.
 Result<void> parse_query_parameter(std::string_view text, const Field& field) {
-  if (field.value.kind() == Value::Kind::boolean) return read_parameter("true", field);
-  if (field.value.kind() == Value::Kind::integer) return read_parameter(text, field);
-  SHOAL_TRY(decoded, decode_parameter(text));
+  if (field.value.kind() == Value::Kind::boolean && text.empty()) return read_parameter("true", field);
+  SHOAL_TRY(decoded, well_encoded(query_decode(text)));
   return read_parameter(decoded, field);
 }
 
@@ -91,12 +89,13 @@ Result<void> parse_request(const Operation& operation, const Request& request,
   if (!has_body(operation)) return success();
   if (!operation.body_field.empty()) {
     const Field& body = fields.body.front();
-    body.value.string() =
-        body.encoding == Field::Encoding::json ? without_byte_order_mark(request.body) : request.body;
+    body.value.string() = body.encoding == Field::Encoding::json
+                              ? shoal::detail::without_byte_order_mark(request.body)
+                              : request.body;
     return success();
   }
   if (operation.accepts_form && is_form(request)) return parse_query(request.body, fields.body);
-  return read_request(without_byte_order_mark(request.body), fields.body);
+  return read_request(shoal::detail::without_byte_order_mark(request.body), fields.body);
 }
 
 }  // namespace shoal::management

@@ -80,11 +80,8 @@ Grant needed_grant(const Route& route, std::span<const std::string_view> segment
   Grant needed{route.operation->right};
   if (needed.right != Right::read && needed.right != Right::call) return needed;
   for (std::size_t index = 0; index < route.pattern.size(); ++index) {
-    const auto decoded = [&] {
-      return percent_decode(segments[index]).value_or(std::string(segments[index]));
-    };
-    if (route.pattern[index] == "{type}") needed.type = decoded();
-    if (route.pattern[index] == "{message}") needed.message = decoded();
+    if (route.pattern[index] == "{type}") needed.type = percent_decode_leniently(segments[index]);
+    if (route.pattern[index] == "{message}") needed.message = percent_decode_leniently(segments[index]);
   }
   return needed;
 }

@@ -17,6 +17,7 @@
 #include "shoal/base/descriptor.hpp"
 #include "shoal/base/files.hpp"
 #include "shoal/base/numbers.hpp"
+#include "shoal/base/shell_word.hpp"
 #include "shoal/base/trusted_path.hpp"
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/names.hpp"
@@ -106,8 +107,8 @@ Result<void> edit_tokens(const std::filesystem::path& given, const TokenEdit& ed
   // A host that could no longer read the file would keep accepting a removed token.
   const bool needs_owner = exists && (mode & S_IROTH) == 0;
   if (exists && ::chown(path.c_str(), before.st_uid, before.st_gid) != 0 && needs_owner) {
-    return error(ErrorCode::failed, "{0} was changed, but lost its owner: run 'chown {1}:{2} {0}'",
-                 path.string(), before.st_uid, before.st_gid);
+    return error(ErrorCode::failed, "{} was changed, but lost its owner: run 'chown {}:{} {}'", path.string(),
+                 before.st_uid, before.st_gid, shell_word(path.string()));
   }
   return success();
 }

@@ -20,6 +20,7 @@
 #include "journal/file/posix_storage.hpp"
 #include "shoal/base/files.hpp"
 #include "shoal/base/numbers.hpp"
+#include "shoal/base/shell_word.hpp"
 #include "shoal/base/trusted_path.hpp"
 
 namespace shoal::process {
@@ -172,8 +173,9 @@ std::vector<std::string> permission_warnings(const config::Config& config) {
         {"journal.state_store_directory", config.journal.state_store_directory}}) {
     struct stat status {};
     if (::stat(directory.c_str(), &status) != 0 || (status.st_mode & (S_IRWXG | S_IRWXO)) == 0) continue;
-    warnings.push_back(fmt::format("{0} {1} is accessible to other users (mode {2:04o}): run 'chmod 700 {1}'",
-                                   key, directory.string(), status.st_mode & ALLPERMS));
+    warnings.push_back(fmt::format("{} {} is accessible to other users (mode {:04o}): run 'chmod 700 {}'",
+                                   key, directory.string(), status.st_mode & ALLPERMS,
+                                   shell_word(directory.string())));
   }
   for (const fs::path& file : {config.ingress.certificate_file, config.ingress.key_file}) {
     if (const auto checked = check_not_world_writable(file); !checked)

@@ -24,7 +24,7 @@ OPERATIONS = (
     ),
     Operation(
         r"\bifstream\b",
-        "read_file of shoal/base/files.hpp",
+        "read_file or read_text_file of shoal/base/files.hpp",
         {
             "host/command/module_project.cpp": "it reads the optional output of a build, line by line",
             "host/engine/group/hang_detector.cpp": PROC,
@@ -36,6 +36,17 @@ OPERATIONS = (
             "host/services/cluster_peers.cpp": STREAM,
             "host/storage/journal_lock.cpp": PROC,
             "host/storage/revision_log.cpp": STREAM,
+        },
+    ),
+    Operation(
+        r"\bread_file\s*\(",
+        "read_text_file of shoal/base/files.hpp",
+        {
+            "cluster/transport/socket_peer.cpp": PROC,
+            "host/command/application_calls.cpp": "it reads a module's file",
+            "host/command/application_file.cpp": "it edits a file, and keeps its byte order mark",
+            "host/kafka/credential_watch.cpp": "it compares bytes, also those of key stores",
+            "host/process/state_file.hpp": "only the host writes these files, and some are binary",
         },
     ),
     Operation(

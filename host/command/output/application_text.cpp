@@ -9,7 +9,7 @@
 
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
-#include "shoal/detail/printable.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::command {
 namespace {
@@ -70,15 +70,6 @@ std::string consents_text(const management::ApplicationPlan& plan, std::string_v
     }
   }
   return text;
-}
-
-std::string shell_word(const std::string& word) {
-  constexpr std::string_view plain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%+,-./:=@_";
-  if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
-  std::string quoted = "'";
-  for (const char letter : word) quoted += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
-  return quoted + "'";
 }
 
 std::string revision_text(const management::RevisionInfo& revision) {
@@ -142,11 +133,7 @@ std::string application_text(const ApplicationOverview& overview) {
 }
 
 std::string application_file_text(const ApplicationOverview& overview) {
-  return shoal::detail::replace_unprintable(overview.document, [](std::string_view bytes) {
-    // The last byte of a control character is its code point.
-    return bytes == "\n" ? std::string(bytes)
-                         : fmt::format("\\u{:04X}", static_cast<unsigned char>(bytes.back()));
-  });
+  return escaped_lines(overview.document);
 }
 
 std::string revisions_text(const management::ApplicationHistory& history) {

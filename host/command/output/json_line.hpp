@@ -6,7 +6,8 @@
 
 namespace shoal::command {
 
-// Removes the whitespace between values. Numbers and strings are unchanged. Requires: `json` is valid JSON.
+// Removes the whitespace between values, and escapes control characters. Numbers and strings keep their
+// values. Requires: `json` is valid JSON.
 std::string on_one_line(std::string_view json);
 
 }  // namespace shoal::command

@@ -7,7 +7,7 @@
 
 namespace shoal::command {
 
-// Prints each line of the message as `shoal: …`. Secrets in URLs are masked.
+// Prints each line of the message as `shoal: …`. Secrets in URLs are masked, and control characters escaped.
 void report(std::string_view message);
 
 // Reports the error, and returns the matching exit code.

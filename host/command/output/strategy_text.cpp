@@ -6,6 +6,7 @@
 
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::command {
 namespace {
@@ -118,8 +119,8 @@ std::string plan_text(const Plan& plan) {
 }
 
 std::string trial_text(const Plan& plan, const std::string& file) {
-  return fmt::format("{}next: shoal module load {}, then shoal strategy use {} {}{}\n", plan_text(plan), file,
-                     cell(plan.type), cell(plan.choice.strategy),
+  return fmt::format("{}next: shoal module load {}, then shoal strategy use {} {}{}\n", plan_text(plan),
+                     shell_word(file), cell(plan.type), cell(plan.choice.strategy),
                      plan.choice.settings.empty() ? "" : " with the same --set");
 }
 

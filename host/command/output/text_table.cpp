@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "shoal/base/assert.hpp"
-#include "shoal/detail/printable.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::command {
@@ -16,10 +15,6 @@ std::size_t width_of(const std::string& shown) {
 }
 
 }  // namespace
-
-std::string printable(std::string_view text) {
-  return detail::replace_unprintable(text, [](std::string_view) { return '?'; });
-}
 
 std::string_view first_columns(std::string_view text, std::size_t columns) {
   std::size_t size = 0;

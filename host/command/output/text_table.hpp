@@ -6,10 +6,9 @@
 #include <string_view>
 #include <vector>
 
-namespace shoal::command {
+#include "host/command/output/terminal_text.hpp"
 
-// Replaces control characters and invalid UTF-8 with '?', so that a host's reply cannot control the terminal.
-std::string printable(std::string_view text);
+namespace shoal::command {
 
 // Returns the prefix of a printable text that fits into `columns` code points.
 std::string_view first_columns(std::string_view text, std::size_t columns);

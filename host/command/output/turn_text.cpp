@@ -7,22 +7,18 @@
 
 #include "host/api/percent.hpp"
 #include "host/command/output/json_line.hpp"
+#include "host/command/output/terminal_text.hpp"
 #include "host/command/output/utc_text.hpp"
 
 namespace shoal::command {
 namespace {
 
-// Joins the parts that are not empty. In UTF-8, the C1 control characters are C2 80 to C2 9F.
+// Joins the parts that are not empty.
 std::string escaped_line(std::initializer_list<std::string_view> parts) {
   std::string line;
   for (const std::string_view part : parts) {
     if (!part.empty() && !line.empty()) line += ' ';
-    for (const char c : part) {
-      const auto byte = static_cast<unsigned char>(c);
-      const bool is_c1 = line.ends_with('\xc2') && byte >= 0x80 && byte < 0xa0;
-      if (is_c1) line.pop_back();
-      line += is_c1 || byte < 0x20 || byte == 0x7f ? fmt::format("\\u{:04x}", byte) : std::string(1, c);
-    }
+    line += escaped(part);
   }
   return line + '\n';
 }

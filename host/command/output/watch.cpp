@@ -5,12 +5,13 @@
 
 #include "host/command/output/report.hpp"
 #include "host/command/output/terminal.hpp"
+#include "host/command/output/terminal_text.hpp"
 
 namespace shoal::command {
 namespace {
 
 void print(const Frame& found) {
-  std::cout << found.page << std::flush;
+  std::cout << escaped_lines(found.page) << std::flush;
   if (!found.note.empty()) report(found.note);
 }
 
@@ -41,7 +42,7 @@ int show(const Watch& watch, Format format, const std::function<Result<Frame>()>
   for (Result<Frame> found = first;; found = poll()) {
     exit_code = found ? found.value().exit_code : static_cast<int>(process::exit_code_of(found.error().code));
     if (draws) {
-      draw(screen_page(found));
+      draw(escaped_lines(screen_page(found)));
     } else if (found) {
       // Text pages are separated by an empty line. Each JSON document is one line.
       if (!is_first && format == Format::text) std::cout << '\n';

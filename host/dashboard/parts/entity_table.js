@@ -61,11 +61,11 @@ function states(type, ids) {
   const names = allNames.slice(0, fieldsMax);
   const heading = (name) => (rows.some((fields) => isNumber(fields.get(name))) ? `${name} ` : name);
   const row = (id, index) => [
-    html`<a href=${whyLink(`${type} ${id}`)}>${id}</a>${loaded(replies[index], () => "")}`,
+    html`<a href=${whyLink(`${type} ${id}`)}>${decodedId(id)}</a>${loaded(replies[index], () => "")}`,
     ...names.map((name) => brief(rows[index].get(name))),
   ];
   return [
-    table("Entities", ["Id", ...names.map(heading)], ids.map(decodedId).map(row)),
+    table("Entities", ["Id", ...names.map(heading)], ids.map(row)),
     allNames.length > fieldsMax ? note(`An entity's view has all ${allNames.length} fields.`) : "",
   ];
 }

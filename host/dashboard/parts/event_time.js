@@ -1,6 +1,6 @@
 // Event time: each timed type's watermark and what holds it back, and the disorder of the sources.
 
-import { count, decodedId, duration, instant } from "../format.js";
+import { count, duration, instant } from "../format.js";
 import { whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
 import { badge, card, table } from "./blocks.js";
@@ -12,7 +12,7 @@ function hold({ held_by: held, held_elsewhere }) {
   if (!held) return "–";
   return html`<span class="hold">
     ${held.state in tones ? badge(held.state, tones[held.state]) : nothing}
-    <a href=${whyLink(decodedId(held.about))}>${held.cause}</a> (${held.host})
+    <a href=${whyLink(held.about)}>${held.cause}</a> (${held.host})
   </span>`;
 }
 

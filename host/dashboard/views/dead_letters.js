@@ -38,11 +38,11 @@ function useScan(target, limit) {
 const when = (ms) => (ms > 0 && ms < 8e15 ? moment(ms) : "an unknown time");
 
 function letterItem({ type, id, kind, time_ms, place, error, headers, body }) {
-  const receiver = `${type} ${decodedId(id)}`;
+  const receiver = `${type} ${id}`;
   const header = ({ name, value }) => html`<dt>${name}</dt><dd><code>${JSON.stringify(value)}</code></dd>`;
   return html`<li class="occurrence">
     <p>
-      ${id ? html`<a class="message" href=${whyLink(receiver)}>${receiver}</a>` : nothing}
+      ${id ? html`<a class="message" href=${whyLink(receiver)}>${decodedId(receiver)}</a>` : nothing}
       <span class="detail">${[kind, when(time_ms), place].filter(Boolean).join(" · ")}</span>
     </p>
     <p class="cause">${error}</p>

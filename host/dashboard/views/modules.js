@@ -34,8 +34,8 @@ function generationPanel(generation, index, { generations, share }) {
 
 function obstacles({ id, stuck, stuck_count, members }) {
   const entity = (one) => {
-    const about = `${one.type} ${decodedId(one.id)}`.trim();
-    return [html`<a href=${whyLink(about)}>${about}</a>`, one.reason];
+    const about = `${one.type} ${one.id}`.trim();
+    return [html`<a href=${whyLink(about)}>${decodedId(about)}</a>`, one.reason];
   };
   const failed = members.filter(({ error }) => error).map(({ name, error }) => [name, error]);
   return html`${

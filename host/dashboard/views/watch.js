@@ -1,7 +1,7 @@
 // The live view of one entity: its turns as they run, newest first, beside its state.
 
 import { isDenied, path, redraw, use } from "../api.js";
-import { decodedId, entityWords, latency, plural, time } from "../format.js";
+import { decodedId, entityWords, idSegment, latency, plural, time } from "../format.js";
 import { badge, card, commands, json, loaded, note } from "../parts/blocks.js";
 import { whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
@@ -19,8 +19,8 @@ const dropped = (turns) => (turns > 0 ? [gap(`${plural(turns, "turn")} not shown
 
 // `address` is TYPE/ID, or the name of something that is not an entity.
 function party(address) {
-  const about = decodedId(address.replace("/", " "));
-  return address.includes("/") ? html`<a href=${whyLink(about)}>${about}</a>` : address;
+  const about = address.replace("/", " ");
+  return address.includes("/") ? html`<a href=${whyLink(about)}>${decodedId(about)}</a>` : address;
 }
 
 function changeRow({ field, before, after }) {
@@ -100,12 +100,12 @@ export const watchView = {
   render({ about }) {
     const [, type, id] = /^(\w[\w.-]*) (.+)$/s.exec(about) ?? [];
     if (!id) return html`<h1 class="placeholder">Search for an entity, then choose “Watch live”.</h1>`;
-    const entity = path`entities/${type}/${id}`;
-    const isAddressable = id !== "." && id !== "..";
+    const entity = path`entities/${type}/` + idSegment(id);
+    const isAddressable = ![".", ".."].includes(decodedId(id));
     const inTerminal = ["Watch it in a terminal", `shoal entity watch ${entityWords(type, id)}`];
     return html`<div class="title">
         <p class="kind">live</p>
-        <h1><a href=${whyLink(about)}>${about}</a></h1>
+        <h1><a href=${whyLink(about)}>${decodedId(about)}</a></h1>
       </div>
       <div class="split">
         ${isAddressable ? turnsCard(entity) : note("A browser cannot put this id into a URL.")}

@@ -1,7 +1,7 @@
 // The view of one thing, or of the cluster's issues: its "why", and then what else is known about it.
 
 import { path, use } from "../api.js";
-import { count, duration, entityWords, moment, quoted, work } from "../format.js";
+import { count, decodedId, duration, entityWords, idSegment, moment, quoted, work } from "../format.js";
 import { badge, card, commands, json, loaded, note, table } from "../parts/blocks.js";
 import { entityTable } from "../parts/entity_table.js";
 import { eventTimeCard } from "../parts/event_time.js";
@@ -107,7 +107,7 @@ function shardDetails(shard, overview) {
 
 function entityDetails(about, overview) {
   const [, type, id] = /^(\S+) (.*)$/s.exec(about);
-  const entity = path`entities/${type}/${id}`;
+  const entity = path`entities/${type}/` + idSegment(id);
   return {
     cards: [
       card(
@@ -154,12 +154,10 @@ const title = (kind, name, summary) =>
 function explanation(why, route, overview) {
   const { cards = [], actions = [] } = details(why, route, overview);
   const isCluster = why.kind === "cluster";
-  const words = /^\S+ \w\S*$/.test(why.about) ? why.about.split(" ") : [why.about];
-  const again = [
-    "Ask the same in a terminal",
-    isCluster ? "shoal why" : `shoal why ${words.map(quoted).join(" ")}`,
-  ];
-  return html`${title(why.kind, isCluster ? "Issues" : why.about)}
+  const [, type, id] = /^(\S+) (.*)$/s.exec(why.about) ?? [];
+  const words = why.kind === "entity" ? entityWords(type, id) : quoted(why.about);
+  const again = ["Ask the same in a terminal", isCluster ? "shoal why" : `shoal why ${words}`];
+  return html`${title(why.kind, isCluster ? "Issues" : decodedId(why.about))}
     <div class="split">
       <div class="stack">
         <ul class="card issues" aria-label="Issues">

@@ -13,6 +13,7 @@
 #include "host/features/dead_letters/letter_trimming.hpp"
 #include "host/kafka/topic_admin.hpp"
 #include "host/process/clock.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::control {
 namespace {
@@ -131,9 +132,7 @@ class LetterUpkeep {
                        fmt::join(entries, ","), bootstrap_word());
   }
 
-  std::string bootstrap_word() const {
-    return management::shell_word(access_.config().kafka.bootstrap_servers);
-  }
+  std::string bootstrap_word() const { return shell_word(access_.config().kafka.bootstrap_servers); }
 
   const LetterParts& parts_;
   kafka::TopicAdmin& admin_;

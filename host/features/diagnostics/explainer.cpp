@@ -224,8 +224,7 @@ Result<Explainer::Subject> Explainer::resolve(const std::string& about) const {
   if (type == counts.end()) return unknown(about);
   if (type->second == 0) return Subject{Kind::type, "", type->first};
   const std::string rest = about.substr(split + 1);
-  if (about[split] == ' ')
-    return resolve_entity(type->first, management::percent_decode(rest).value_or(rest));
+  if (about[split] == ' ') return resolve_entity(type->first, management::percent_decode_leniently(rest));
   const auto shard = parse_number<std::uint32_t>(rest);
   if (shard && *shard < type->second) return Subject{Kind::shard, "", type->first, *shard};
   return error(ErrorCode::not_found, "type {0} has no shard '{1}': its shards are {0}/0 to {0}/{2}",

@@ -107,11 +107,9 @@ void add_waiting_entities(const engine::OpenType& type, std::vector<management::
   management::HealthIssue& issue =
       issues.emplace_back(waiting_issue("unreadable_states", type.name, unreadable));
   if (unreadable.count > 1) return;
-  // The first character of an id must not make it look like an option.
-  const std::string id = unreadable.id.starts_with('-') ? "%2D" + unreadable.id.substr(1) : unreadable.id;
   issue.next_step =
       "if no module can read the state, park the entity, which turns its input into dead letters";
-  issue.command = fmt::format("shoal entity park {} {}", type.name, management::shell_word(id));
+  issue.command = fmt::format("shoal entity park {} {}", type.name, management::id_word(unreadable.id));
 }
 
 void add_type_warnings(const engine::OpenType& type, const config::Config& config,

@@ -15,6 +15,7 @@
 #include "host/features/repair/repair.hpp"
 #include "host/features/repair/routes/repair_routes.hpp"
 #include "host/process/clock.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::control {
 
@@ -148,7 +149,7 @@ void set_skip_command(const std::string& type, const std::vector<engine::Blockag
     if (!issue.shards.empty() && std::ranges::count(issue.shards, one.name.shard.value) == 0) continue;
     // The last entity is also the one that `turns_retried` quotes.
     if (one.name.kind == BlockageKind::turn || one.name.kind == BlockageKind::stash) names.clear();
-    if (names.size() < skip_command_bytes_max) names += " " + management::shell_word(encoded_name(one.name));
+    if (names.size() < skip_command_bytes_max) names += " " + shell_word(encoded_name(one.name));
   }
   if (!names.empty()) issue.command = "shoal skip " + type + names;
 }

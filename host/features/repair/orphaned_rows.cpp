@@ -13,6 +13,7 @@
 #include "host/features/repair/lane/row_drops.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/modules/stored_shapes.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::control {
 
@@ -132,7 +133,7 @@ class OrphanMonitor {
              .cause = fmt::format(
                  "this host has {} rows of the collection '{}', which the module no longer declares", count,
                  collection),
-             .command = fmt::format("shoal type drop-rows {} {}", name, collection),
+             .command = fmt::format("shoal type drop-rows {} {}", name, shell_word(collection)),
              .type = name});
       }
     }

@@ -13,6 +13,7 @@
 #include "host/kafka/topic_admin.hpp"
 #include "host/services/periodic_check.hpp"
 #include "host/storage/kafka_requirements.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal::control {
 namespace {
@@ -48,21 +49,20 @@ void raise_in_sync(kafka::TopicAdmin& admin, const std::string& topic,
        .message = fmt::format("topic {} accepts writes that only one broker has", topic),
        .cause = raised.error().message,
        .command = fmt::format("kafka-configs.sh --bootstrap-server {} --alter --topic {} --add-config {}={}",
-                              management::shell_word(config.kafka.bootstrap_servers), topic,
-                              journal::in_sync_setting, journal::in_sync_default)});
+                              shell_word(config.kafka.bootstrap_servers), topic, journal::in_sync_setting,
+                              journal::in_sync_default)});
 }
 
 management::HealthIssue reassignment_issue(const config::Config& config,
                                            const std::vector<std::string>& topics,
                                            const std::vector<std::string>& moves) {
-  return {
-      .code = "too_few_replicas",
-      .message =
-          fmt::format("these topics have fewer replicas than the brokers allow: {}", fmt::join(topics, ", ")),
-      .command = fmt::format(R"(echo '{{"version":1,"partitions":[{}]}}' > reassignment.json && )"
-                             "kafka-reassign-partitions.sh --bootstrap-server {} "
-                             "--reassignment-json-file reassignment.json --execute",
-                             fmt::join(moves, ","), management::shell_word(config.kafka.bootstrap_servers))};
+  return {.code = "too_few_replicas",
+          .message = fmt::format("these topics have fewer replicas than the brokers allow: {}",
+                                 fmt::join(topics, ", ")),
+          .command = fmt::format(R"(echo '{{"version":1,"partitions":[{}]}}' > reassignment.json && )"
+                                 "kafka-reassign-partitions.sh --bootstrap-server {} "
+                                 "--reassignment-json-file reassignment.json --execute",
+                                 fmt::join(moves, ","), shell_word(config.kafka.bootstrap_servers))};
 }
 
 Result<HostHealth::Issues> check_replicas(const HostParts& host, const std::atomic<bool>& is_stopping) {

@@ -188,7 +188,7 @@ class Dashboard(unittest.TestCase):
 
     def check_live_view(self, url, cluster):
         browser, first = self.browser, cluster.hosts[0]
-        browser.open(f"{url}/ui/#/{why('aircraft ' + HOSTILE_ID)}", "Watch live")
+        browser.open(f"{url}/ui/#/{why('aircraft ' + urllib.parse.quote(HOSTILE_ID))}", "Watch live")
         browser.find(".card-head a").click()
         browser.wait_for("No turn yet")
         cluster.feed_flights(HOSTILE_ID, MARKUP, [100, MARKUP, MARKUP, 200])
@@ -286,7 +286,7 @@ class Dashboard(unittest.TestCase):
         browser.driver.refresh()
         browser.wait_for(HOSTILE_ID)
         browser.find(".states a").click()
-        browser.wait_for('"distance_miles": 7')
+        browser.wait_for('"distance_miles": 7', "nothing is wrong with aircraft -%3Cimg%20")
         browser.open(f"{url}&prefix=X", "No id begins with X")
 
     def test_a_hundred_hosts_with_ten_thousand_shards(self):

@@ -59,6 +59,7 @@ struct Purse {
   }
   void finish(shoal::Context& ctx, const Add& add) const {
     if (add.then == "fail" || (add.then == "verify" && bytes != binary)) throw std::runtime_error("failed");
+    if (add.then.starts_with("throw ")) throw std::runtime_error(add.then);
     if (add.then == "passivate") ctx.passivate();
     if (add.then == "wait") {
       ctx.set_timer("timer", {20ms, 20ms});

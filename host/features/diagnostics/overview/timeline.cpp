@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/api/json_codec.hpp"
+#include "host/api/percent.hpp"
 
 namespace shoal::management {
 namespace {
@@ -100,7 +101,8 @@ std::vector<TimelineEvent> dead_letter_events(const std::vector<DeadLetter>& let
   std::vector<TimelineEvent> events;
   for (const auto& [key, group] : groups) {
     const auto& [last, count] = group;
-    const std::string about = last->id.empty() || count > 1 ? last->type : last->type + " " + last->id;
+    const std::string about =
+        last->id.empty() || count > 1 ? last->type : last->type + " " + percent_encode(last->id);
     const std::string subject = count == 1 ? "a dead letter" : fmt::format("{} dead letters", count);
     events.push_back({last->time_ms, EventKind::dead_letter, about,
                       fmt::format("{}{}{} on {}", subject, about.empty() ? "" : " for ", about, host),

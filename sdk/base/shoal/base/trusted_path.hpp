@@ -19,6 +19,7 @@
 #include <system_error>
 
 #include "shoal/base/result.hpp"
+#include "shoal/base/shell_word.hpp"
 
 namespace shoal {
 namespace trusted_path {
@@ -48,7 +49,8 @@ inline Result<Entry> entry_at(const std::filesystem::path& path) {
 inline Error world_writable(const Entry& entry) {
   if (entry.is_sticky())
     return error(ErrorCode::refused, "{} is world-writable: use another directory", entry.path.string());
-  return error(ErrorCode::refused, "{0} is world-writable: run 'chmod o-w {0}'", entry.path.string());
+  return error(ErrorCode::refused, "{} is world-writable: run 'chmod o-w {}'", entry.path.string(),
+               shell_word(entry.path.string()));
 }
 
 inline Result<void> check_entry(const Entry& directory, const Entry& entry) {

@@ -29,5 +29,10 @@ TEST(Percent, RefusesBrokenEscapes) {
   }
 }
 
+TEST(Percent, AQueryValueHasNoSeparatorAndAPlusIsASpace) {
+  EXPECT_EQ(query_encode("AT&T a+b=c;%20"), "AT%26T%20a%2Bb%3Dc%3B%2520");
+  EXPECT_EQ(query_decode("AT%26T+a%2Bb%2520"), "AT&T a+b%20");
+}
+
 }  // namespace
 }  // namespace shoal::management

@@ -170,7 +170,7 @@ class ApplicationCommands(ListedAnswers):
         self.assertEqual([("GET", "/v1/application?revision=7", None)], self.server.calls)
         self.assertRegex(output, r"^revision 8: converging\n\nMEMBER .*\na +7 +topic t\nb +unreachable")
         self.assertIn(text + "\ndrift from the hosts' file:\n  + sink   audit\n", output)
-        self.assertEqual('a = "\\u009B"\n', self.shoal(0, "app show --document", overview)[0])
+        self.assertEqual('a = "\\u009b"\n', self.shoal(0, "app show --document", overview)[0])
 
 
 if __name__ == "__main__":

@@ -77,7 +77,8 @@ TEST(WhyCommand, QuotesWhatAShellOrTheParserWouldInterpret) {
   };
   EXPECT_EQ(command_for("N384HA"), "shoal why car N384HA");
   EXPECT_EQ(command_for("a;rm'$x'"), R"(shoal why car 'a;rm'\''$x'\''')");
-  EXPECT_EQ(command_for("--url"), "shoal why 'car --url'");
+  EXPECT_EQ(command_for("--url"), "shoal why car %2D-url");
+  EXPECT_EQ(command_for("++"), "shoal why car %2B+");
   EXPECT_EQ(command_for("a \nb"), "shoal why car a%20%0Ab");
   EXPECT_EQ(command_for("cut off", 1), "shoal why car/3");
 }
