@@ -32,6 +32,13 @@ Result<void> check_brokers(const std::string& text) {
   return error(ErrorCode::invalid_argument, problem);
 }
 
+Result<char> read_delimiter(const std::string& text) {
+  if (text == "tab" || text == "\t") return '\t';
+  if (text.size() == 1 && text[0] >= ' ' && text[0] <= '~' && text[0] != '"') return text[0];
+  return error(ErrorCode::invalid_argument,
+               "'{}' is not a delimiter: write one character such as ';', or tab", text);
+}
+
 Result<Assignments> with_secrets(const Assignments& properties) {
   Assignments resolved;
   for (const auto& [key, value] : properties) {
@@ -202,11 +209,19 @@ void add_feed_commands(const Command& root) {
       .required()
       .check(check_brokers)
       .form("HOST:PORT,...");
+  command
+      .option("--delimiter", options.delimiter, read_delimiter,
+              "The character between fields, or tab (default: a comma)")
+      .form("CHAR");
   command.option("--rate", options.rate_per_second, read_rate, "Records per second (default: unlimited)")
       .form("N");
   command.number("--limit", options.limit, {}, "The maximum number of rows");
   add_assignments(command, "--client", options.client,
                   "A librdkafka property, or a secret's file as in sasl.password_file=PATH; repeatable");
+  command.footer(
+      "The file is UTF-8, and its first row names the columns. Empty rows and unquoted blanks around a field "
+      "are ignored. A field that is a JSON number becomes a number, NA and an empty field become null, and "
+      "any other field, such as 007 or 1,5, becomes a string.");
   command.action([&] { return run_feed(options); });
 }
 

@@ -126,6 +126,7 @@ LIBRARIES = (
     ("CLI/", ("host/command/*",), None),
     ("spdlog/", ("host/*",), None),
     ("concurrentqueue", ("host/*", "cluster/transport/*"), None),
+    ("csv.h", ("host/kafka/feed/csv_reader.cpp",), 1),
     ("zlib.h", ("host/kafka/*",), None),
     ("zstd.h", ("host/engine/turns/forwarded_record.cpp",), None),
     ("sqlite3.h", ("plugins/shopping-cart/*",), 1),

@@ -1,5 +1,7 @@
 find_package(ZLIB REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
+find_path(CSV_INCLUDE_DIR csv.h REQUIRED)
+find_library(CSV_LIBRARY csv REQUIRED)
 
 # What needs no broker.
 shoal_library(shoal_csv
@@ -8,7 +10,8 @@ shoal_library(shoal_csv
     csv_json.cpp
     csv_reader.cpp
     csv_rows.cpp)
-target_link_libraries(shoal_csv PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
+target_include_directories(shoal_csv SYSTEM PRIVATE ${CSV_INCLUDE_DIR})
+target_link_libraries(shoal_csv PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB ${CSV_LIBRARY})
 
 shoal_library(shoal_feed
   SOURCES

@@ -27,7 +27,7 @@ class CsvRows {
  public:
   // Reads the header. If the key column is missing, the error lists the existing columns.
   static Result<std::unique_ptr<CsvRows>> open(const std::filesystem::path& file,
-                                               const std::string& key_column);
+                                               const std::string& key_column, char delimiter = ',');
 
   // Returns the next row, or nullopt at the end. The string views are valid until the next call.
   Result<std::optional<CsvRecord>> next();
@@ -36,10 +36,9 @@ class CsvRows {
   std::optional<double> file_fraction() const;
 
  private:
-  CsvRows(CsvInput input, std::string name);
+  CsvRows(CsvInput input, std::string name, char delimiter);
 
   CsvInput input_;
-  std::string name_;
   CsvReader reader_;
   std::optional<CsvRowEncoder> encoder_;
   std::size_t key_index_ = 0;

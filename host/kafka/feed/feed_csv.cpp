@@ -255,7 +255,7 @@ Result<FeedTotals> feed_csv(const FeedOptions& options) {
     return interruption_message(options,
                                 sends ? std::optional(acknowledgements.acknowledged()) : std::nullopt);
   });
-  SHOAL_TRY(rows, CsvRows::open(options.file, options.key_column));
+  SHOAL_TRY(rows, CsvRows::open(options.file, options.key_column, options.delimiter));
   config::Kafka kafka;
   kafka.bootstrap_servers = options.bootstrap_servers;
   kafka.client = options.client;

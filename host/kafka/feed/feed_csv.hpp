@@ -18,6 +18,7 @@ struct FeedOptions {
   std::filesystem::path file;
   std::string topic;
   std::string key_column;
+  char delimiter = ',';
   std::string bootstrap_servers;
   std::optional<double> rate_per_second;  // must be above 0; if empty, the rate is not limited
   // The most rows to send; 0 only checks the file, broker and topic.

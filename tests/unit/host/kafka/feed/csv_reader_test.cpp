@@ -58,12 +58,12 @@ Parsed parse(std::string_view text) {
   return parsed;
 }
 
-TEST(CsvReader, PlainRows) {
-  const auto parsed = parse("a,b,c\n1,2,3\n,,\n x , y,z\n");
+TEST(CsvReader, BlanksAroundAFieldAreKeptOnlyInQuotes) {
+  const auto parsed = parse("a, b, c\n1,2,3\n x y ,\t\" y \" ,z\n");
   EXPECT_EQ(parsed.error, "");
   EXPECT_THAT(parsed.rows, ElementsAre(ElementsAre("a", "b", "c"), ElementsAre("1", "2", "3"),
-                                       ElementsAre("", "", ""), ElementsAre(" x ", " y", "z")));
-  EXPECT_THAT(parsed.lines, ElementsAre(2, 3, 4));
+                                       ElementsAre("x y", " y ", "z")));
+  EXPECT_THAT(parsed.lines, ElementsAre(2, 3));
 }
 
 TEST(CsvReader, TheLastRowNeedsNoNewline) {
@@ -81,8 +81,11 @@ TEST(CsvReader, CarriageReturnLineFeedEndsARow) {
   EXPECT_THAT(parsed.rows, ElementsAre(ElementsAre("a", "b"), ElementsAre("1", ""), ElementsAre("x", "y")));
 }
 
-TEST(CsvReader, ACarriageReturnAloneIsACharacter) {
-  EXPECT_THAT(parse("a,b\nx\ry,\r\r\n").rows, ElementsAre(ElementsAre("a", "b"), ElementsAre("x\ry", "\r")));
+TEST(CsvReader, ACarriageReturnAloneEndsARow) {
+  const auto parsed = parse("a,b\r1,\"x\ry\"\r\r3,4\r");
+  EXPECT_THAT(parsed.rows,
+              ElementsAre(ElementsAre("a", "b"), ElementsAre("1", "x\ry"), ElementsAre("3", "4")));
+  EXPECT_THAT(parsed.lines, ElementsAre(2, 5));
 }
 
 TEST(CsvReader, QuotedFieldsHoldCommasQuotesAndNewlines) {
@@ -107,12 +110,13 @@ TEST(CsvReader, AByteOrderMarkIsSkipped) {
   EXPECT_THAT(parse("a\n\xEF\xBB\xBF\n").rows, ElementsAre(ElementsAre("a"), ElementsAre("\xEF\xBB\xBF")));
 }
 
-TEST(CsvReader, RowsWithoutAnyCharacterAreSkipped) {
+TEST(CsvReader, EmptyRowsAreSkipped) {
   const auto parsed = parse("\n\na,b\n\n1,2\r\n\r\n\n3,4\n\n");
   EXPECT_EQ(parsed.error, "");
   EXPECT_THAT(parsed.rows, ElementsAre(ElementsAre("a", "b"), ElementsAre("1", "2"), ElementsAre("3", "4")));
   EXPECT_THAT(parsed.lines, ElementsAre(5, 8));
-  EXPECT_THAT(parse("a\n\"\"\n\n").rows, ElementsAre(ElementsAre("a"), ElementsAre("")));
+  EXPECT_THAT(parse(",\na,b\n \n\"\",\n1,\n,,,").rows,
+              ElementsAre(ElementsAre("a", "b"), ElementsAre("1", "")));
 }
 
 TEST(CsvReader, RowsLongerThanTheReadBuffer) {
@@ -130,30 +134,28 @@ TEST(CsvReader, AWrongFieldCountIsAnErrorWithItsLine) {
 
 TEST(CsvReader, AnUnterminatedQuoteIsAnErrorWithTheLineThatOpensIt) {
   EXPECT_EQ(parse("a,b\n1,2\n\"x\ny\",\"open\nmore\nand more").error,
-            "data.csv:4: a quote opened here never closes");
+            "data.csv:4: the quote of field 2 never closes");
   const std::string endless(CsvReader::row_bytes_max + 10, 'x');
   EXPECT_EQ(parse_in_pieces("a,b\n1,\"" + endless, 1'000'000).error,
-            "data.csv:2: a quote opened here does not close within 1 MiB");
+            "data.csv:2: the row is longer than 1 MiB: check that its quotes are closed");
 }
 
 TEST(CsvReader, ARowIsBounded) {
   EXPECT_EQ(parse_in_pieces("a,b\n1," + std::string(CsvReader::row_bytes_max + 10, 'x'), 1'000'000).error,
-            "data.csv:2: the row is longer than 1 MiB");
+            "data.csv:2: the row is longer than 1 MiB: check that its quotes are closed");
   EXPECT_EQ(parse_in_pieces("a,b\n1," + std::string(CsvReader::row_bytes_max + 10, ','), 1'000'000).error,
-            "data.csv:2: the row is longer than 1 MiB");
+            "data.csv:2: the row is longer than 1 MiB: check that its quotes are closed");
 }
 
 TEST(CsvReader, AQuoteOutOfPlaceIsAnError) {
-  EXPECT_THAT(parse("a,b\n5\" pipe,2\n").error,
-              HasSubstr("data.csv:2: a quote inside a field that is not quoted"));
-  EXPECT_THAT(parse("a,b\n\"x\"y,2\n").error, HasSubstr("data.csv:2: a closing quote must be followed by"));
-  EXPECT_THAT(parse("a,b\n\"x\"\r,2\n").error, HasSubstr("data.csv:2: a closing quote must be followed by"));
+  EXPECT_THAT(parse("a,b\n5\" pipe,2\n").error, HasSubstr("data.csv:2: field 1 has a stray quote"));
+  EXPECT_THAT(parse("a,b\r\n\"\r\n\",\"x\"y\r\n").error, HasSubstr("data.csv:3: field 2 has a stray quote"));
+  EXPECT_THAT(parse("\"a\";\"b\"\n").error, HasSubstr("--delimiter"));
 }
 
-TEST(CsvReader, AnEmptyFileAndAColumnTwiceAreErrors) {
-  EXPECT_THAT(parse("").error, HasSubstr("data.csv:1: the file is empty"));
-  EXPECT_THAT(parse("\xEF\xBB\xBF").error, HasSubstr("data.csv:1: the file is empty"));
-  EXPECT_EQ(parse("a,b,a\n").error, "data.csv:1: two columns are named \"a\": rename one");
+TEST(CsvReader, AnEmptyFileIsAnError) {
+  for (const char* text : {"", "\xEF\xBB\xBF", ",\n\n"})
+    EXPECT_THAT(parse(text).error, HasSubstr("data.csv:1: the file is empty"));
 }
 
 TEST(CsvReader, AnErrorOfTheReadIsHandedOn) {

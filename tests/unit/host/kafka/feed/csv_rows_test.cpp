@@ -80,7 +80,28 @@ TEST_F(CsvRowsTest, AnUnknownKeyColumnListsTheColumns) {
   ASSERT_FALSE(rows);
   EXPECT_EQ(rows.error().code, ErrorCode::invalid_argument);
   EXPECT_THAT(rows.error().message,
-              AllOf(HasSubstr("small.csv has no key column \"tailnum\""), HasSubstr("id, name")));
+              AllOf(HasSubstr("small.csv:1: there is no key column \"tailnum\""), HasSubstr("id, name")));
+}
+
+TEST_F(CsvRowsTest, AnotherDelimiterIsNamedAndThenRead) {
+  for (const auto& [delimiter, word] : {std::pair{';', "';'"}, {'\t', "tab"}, {'|', "'|'"}}) {
+    std::string text = "id#name#note\n7##a, b\n";
+    std::ranges::replace(text, '#', delimiter);
+    const auto file = write("other.csv", text);
+    EXPECT_THAT(CsvRows::open(file, "id").error().message, HasSubstr(std::string("add --delimiter ") + word));
+    EXPECT_EQ(text_of(*CsvRows::open(file, "id", delimiter).value()),
+              "2 7 {\"id\":7,\"name\":null,\"note\":\"a, b\"}\n");
+  }
+}
+
+TEST_F(CsvRowsTest, AWrongHeaderIsAnErrorWithItsLineAndCause) {
+  const auto error_of = [&](const std::string& text) {
+    return CsvRows::open(write("bad.csv", text), "id").error().message;
+  };
+  for (const std::string title : {"\nOrders\n", "\nOrders,,\n"})
+    EXPECT_THAT(error_of(title + "id,a,b\n"), AllOf(HasSubstr("bad.csv:2: "), HasSubstr("remove any title")));
+  EXPECT_THAT(error_of("id,a,a\n"), HasSubstr("bad.csv:1: two columns are named \"a\""));
+  EXPECT_THAT(error_of({"\xFF\xFEi\0d\0", 6}), HasSubstr("bad.csv:1: the name of column 1 is not UTF-8"));
 }
 
 TEST_F(CsvRowsTest, FilesThatCannotBeReadAreNamed) {
