@@ -342,6 +342,7 @@ struct Source {
   std::string key_format = "string";  // string, int, long, uuid, json, or the format of a module
   // Separates the source's offsets in a shard's log from those of another source of the same topic.
   std::string offsets_name = {};
+  std::string message_header = {};  // the record header whose value is the name for `messages`, if any
   SourceTime time{};
   // Whether the keys that `time` requires are set.
   bool has_lateness = false;

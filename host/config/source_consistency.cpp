@@ -30,8 +30,10 @@ class SourceChecker {
     if (const std::string why = why_cannot_forward(config_, source_);
         source_.misplaced_records == MisplacedRecords::forward && !why.empty())
       report("has misplaced_records = \"forward\", but " + why);
-    if (source_.format.empty() && !source_.messages.empty())
-      report("has messages, but no format that names the types of its records: set format");
+    if (source_.format.empty() && source_.message_header.empty() && !source_.messages.empty())
+      report("has messages, but nothing that names the types of its records: set message_header or format");
+    if (!source_.message_header.empty() && source_.messages.empty())
+      report(R"(has message_header, but no message for its values: set messages = { "VALUE" = "MESSAGE" })");
   }
 
  private:

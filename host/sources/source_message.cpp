@@ -29,7 +29,8 @@ Result<modules::MessageNumber> source_message(const config::Source& source, cons
 
 engine::Preparation preparation_of(const config::Source& source) {
   engine::Preparation preparation{.format = source.format,
-                                  .reads_time = source.time.kind == config::RecordTime::message};
+                                  .reads_time = source.time.kind == config::RecordTime::message,
+                                  .message_header = source.message_header};
   for (const auto& [record_type, name] : source.messages)
     preparation.messages.emplace(record_type, modules::message_number(name));
   if (source.has_id_in_message()) {

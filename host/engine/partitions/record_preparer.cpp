@@ -5,6 +5,7 @@
 #include "host/engine/turns/prepared_record.hpp"
 #include "host/kafka/json_key.hpp"
 #include "shoal/base/bytes.hpp"
+#include "shoal/record.hpp"
 
 namespace shoal::engine {
 
@@ -142,18 +143,27 @@ Prepared RecordPreparer::rejection(DeadLetterReason reason, std::string why) {
   return {.reason = reason, .why = why_};
 }
 
-// The record's type is only known after a conversion, which is repeated if it selects another codec.
+void RecordPreparer::select_message(shoal_record& record, std::string_view type_name) const {
+  const auto named = settings_.messages.find(type_name);
+  if (named != settings_.messages.end()) record.message = named->second.value;
+}
+
+// Without a header, the record's type is only known after a conversion, which is repeated if it selects
+// another codec.
 Prepared RecordPreparer::convert_value(shoal_record& record, const modules::EntityType& type) {
-  if (settings_.format.empty() || is_null(record.value)) return {};
+  if (is_null(record.value)) return {};
+  const bool has_header = !settings_.message_header.empty();
+  if (has_header) select_message(record, Record(record).header(settings_.message_header).value_or(""));
+  if (settings_.format.empty()) return {};
   constexpr Prepared unknown{DeadLetterReason::unknown_message, false,
                              "the type has no such message in this host's module"};
-  const modules::MessageType* usual = type.find_message(message_);
+  const modules::MessageType* usual = type.find_message(message_of(record, message_));
   if (usual == nullptr) return unknown;
   modules::Conversion value = decode_part(values_, record, SHOAL_RECORD_VALUE, usual->codec);
-  if (const auto named = settings_.messages.find(value.type_name); named != settings_.messages.end()) {
-    const modules::MessageType* selected = type.find_message(named->second);
+  if (!has_header && !settings_.messages.empty()) {
+    select_message(record, value.type_name);
+    const modules::MessageType* selected = type.find_message(message_of(record, message_));
     if (selected == nullptr) return unknown;
-    record.message = selected->number.value;
     if (selected->codec != usual->codec)
       value = decode_part(values_, record, SHOAL_RECORD_VALUE, selected->codec);
   }

@@ -41,6 +41,7 @@ class RecordPreparer {
   using Converter = std::optional<modules::FormatConverter>;  // empty if no module has the format
 
   void follow_format(Converter& converter, const std::string& name) const;
+  void select_message(shoal_record& record, std::string_view type_name) const;
   Prepared convert_value(shoal_record& record, const modules::EntityType& type);
   Prepared convert_key(shoal_record& record);
   Prepared read_message(shoal_record& record, const modules::EntityType& type, shoal_decoded* decoded);

@@ -50,6 +50,14 @@ TEST(SourceConsistency, OnlyDurableEntitiesOutsideAGroupCanForward) {
   EXPECT_THAT(bad(source("a", key + durable + "workers = 2")), HasSubstr("by their partition"));
 }
 
+TEST(SourceConsistency, MessagesAreChosenByAHeaderOrAFormat) {
+  const std::string header = "message_header = 'ce_type'\n";
+  const std::string messages = "messages = {'com.example.Cancelled' = 'cancel'}\n";
+  EXPECT_EQ(good(header + messages).message_header, "ce_type");
+  EXPECT_THAT(bad(source("a", messages)), HasSubstr("set message_header or format"));
+  EXPECT_THAT(bad(source("a", header)), HasSubstr("set messages"));
+}
+
 TEST(SourceConsistency, ScatteredRecordsNeedForwarding) {
   const std::string durable = "[types.aircraft]\ndurability = 'state'\n";
   for (const std::string key : {"id = 'message'\n", "key_format = 'registry'\n", "key_format = 'json'\n"}) {
