@@ -6,6 +6,7 @@ shoal_library(shoal_kafka
   SOURCES
     broker_error.cpp
     client_config.cpp
+    connect_envelope.cpp
     consumer_settings.cpp
     credential_watch.cpp
     group_assignment.cpp

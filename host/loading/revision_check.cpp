@@ -22,6 +22,7 @@
 #include "host/loading/default_durability.hpp"
 #include "host/loading/module_fit.hpp"
 #include "host/loading/type_policies.hpp"
+#include "host/sources/declared_types.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/misplaced_records.hpp"
 
@@ -244,6 +245,11 @@ Result<void> RevisionCheck::Work::check_topics() {
     if (!differs(current, revision().document, Document::Kind::source, source.name)) continue;
     SHOAL_TRYV(connect());
     SHOAL_TRYV(check_source_topics(*client, source));
+    if (current.find(Document::Kind::source, source.name) != nullptr) continue;
+    const auto ids = application::types_in(current).contains(source.type) ? sources::EntityIds::fixed
+                                                                          : sources::EntityIds::free;
+    for (std::string& problem : sources::unapplied_types(config, source, ids, *client))
+      verdict.problems.push_back(std::move(problem));
   }
   for (const config::EntityType& type : config.types) {
     const auto is_changed = [&](const config::Source& source) {

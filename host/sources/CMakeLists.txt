@@ -3,6 +3,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     blocking_preparer.cpp
     cluster_type.cpp
     commit_note.cpp
+    declared_types.cpp
     fed_types.cpp
     group_memberships.cpp
     group_watch.cpp

@@ -13,3 +13,6 @@ shoal_add_module(registry
   SOURCES framing.cpp json_rules.cpp json_schema.cpp key_fields.cpp registered_schema.cpp registry.cpp
           registry_api.cpp response_store.cpp rest_client.cpp schema_cache.cpp settings.cpp sink_schema.cpp
   LINKS registry_codecs shoal::json CURL::libcurl)
+
+target_sources(registry_base_codecs PRIVATE connect_converter.cpp)
+shoal_add_module(connect SOURCES connect.cpp LINKS registry_base_codecs)

@@ -4,33 +4,17 @@
 #include <cmath>
 #include <cstdint>
 
+#include "codecs/connect_reader.hpp"
 #include "codecs/encoder.hpp"
 #include "json_rules.hpp"
 #include "shoal/detail/json_decoder.hpp"
 #include "shoal/detail/json_writer.hpp"
-#include "shoal/detail/msgpack_writer.hpp"
 #include "shoal/detail/printable.hpp"
 
 namespace shoal::registry {
 namespace {
 
 using codecs::Node;
-
-void write_node(const Node& node, detail::ValueWriter& out) {
-  if (node.is_null()) return out.null();
-  if (node.kind == Node::Kind::boolean) return out.boolean(node.number != 0);
-  if (node.kind == Node::Kind::negative) return out.integer(static_cast<std::int64_t>(node.number));
-  if (node.kind == Node::Kind::natural) return out.natural(node.number);
-  if (node.kind == Node::Kind::real) return out.real(node.real);
-  if (node.is_text()) return out.text(node.text);
-  const bool is_object = node.kind == Node::Kind::object;
-  is_object ? out.begin_object(node.child_count) : out.begin_array(node.child_count);
-  for (const Node& child : node) {
-    if (is_object) out.entry(child.key);
-    write_node(child, out);
-  }
-  is_object ? out.end_object() : out.end_array();
-}
 
 // Returns the text without a byte order mark. An error names the top-level field.
 std::string_view checked_json(std::string_view text, std::string& field) {
@@ -152,17 +136,13 @@ class JsonSchema final : public Schema {
   }
 
   std::string_view decode(const Payload& payload, Workspace& workspace, Buffer& out) const override {
-    const auto check_size = [](std::size_t bytes) {
-      if (bytes > codecs::converted_bytes_max) throw DecodeError(codecs::too_large);
-    };
-    check_size(payload.bytes.size());
+    if (payload.bytes.size() > codecs::converted_bytes_max) throw DecodeError(codecs::too_large);
     const std::string_view text = checked_json(payload.bytes, workspace.text);
     if (payload.codec == SHOAL_CODEC_JSON) {
       out.append(text);
     } else {
-      detail::MsgpackWriter writer(out);
-      write_node(workspace.document.parse(text, {}), writer);
-      check_size(out.size());
+      detail::JsonParser in(text);
+      codecs::read_json_value(in, nullptr, payload.codec, workspace, out);
     }
     return title_;
   }
@@ -179,7 +159,8 @@ class JsonSchema final : public Schema {
  private:
   const std::string text_;
   codecs::Document document_;
-  const Node& root_ = document_.parse(text_, {.depth_max = 256});
+  const Node& root_ =
+      document_.parse(text_, {.depth_max = 256, .node_count_max = codecs::schema_node_count_max});
   const JsonRules rules_{root_};
   std::string_view title_;
 };

@@ -42,7 +42,7 @@ std::string_view take_id_part(std::string_view& id, std::string& part) {
 KeyFields::KeyFields(const Schema& schema, std::span<const int> indexes) {
   Buffer shape;
   try {
-    schema.describe({"", SHOAL_CODEC_JSON, indexes}, shape);
+    schema.describe({.bytes = "", .indexes = indexes, .is_key = true}, shape);
   } catch (const DecodeError&) {
     return;  // the shape of an Avro union depends on the value
   }

@@ -80,7 +80,8 @@ class RegistryFormat {
       const RegisteredSchema& schema = schema_of(frame.id());
       std::span<const int> indexes;
       if (schema.has_indexes) indexes = frame.take_indexes();
-      return convert(*schema.compiled, Payload{frame.payload(), input.codec, indexes});
+      return convert(*schema.compiled,
+                     Payload{frame.payload(), input.codec, indexes, input.part == RecordPart::key});
     } catch (const DecodeError& error) {
       throw DecodeError("schema id " + frame.id().text() + ": " + error.what());
     }

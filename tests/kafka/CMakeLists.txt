@@ -188,7 +188,8 @@ set_property(TEST kafka.partition_watermarks kafka.idle_partitions PROPERTY ENVI
 shoal_kafka_test(formats GATE TIMEOUT 600 COMMAND test_formats.py Formats)
 shoal_kafka_test(formats_more TIMEOUT 1200 COMMAND test_formats.py MoreFormats)
 set_property(TEST kafka.formats kafka.formats_more PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
-             SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks> SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
+             SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks> SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>
+             SHOAL_CONNECT_MODULE=$<TARGET_FILE:connect>)
 shoal_kafka_test(hot_loading GATE TIMEOUT 300)
 shoal_kafka_test(joined_year GATE TIMEOUT 900)
 shoal_kafka_test(joins GATE TIMEOUT 600)
@@ -245,10 +246,12 @@ shoal_kafka_test(new GATE TIMEOUT 600 COMMAND test_new.py Sampling)
 shoal_kafka_test(new_json TIMEOUT 1800 COMMAND test_new.py Json)
 shoal_kafka_test(new_registry TIMEOUT 1800 COMMAND test_new.py Registry)
 set_property(TEST kafka.new kafka.new_json kafka.new_registry PROPERTY ENVIRONMENT
-             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry>)
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry>
+             SHOAL_CONNECT_MODULE=$<TARGET_FILE:connect>)
 shoal_kafka_test(new_python TIMEOUT 1800 COMMAND test_new.py JsonInPython RegistryInPython)
 set_property(TEST kafka.new_python PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
-             SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>)
+             SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>
+             SHOAL_CONNECT_MODULE=$<TARGET_FILE:connect>)
 shoal_kafka_test(nexmark TIMEOUT 2400)
 set_property(TEST kafka.nexmark PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_NEXMARK_MODULE=$<TARGET_FILE:nexmark>)

@@ -125,6 +125,69 @@ class Formats(FormatCase):
 
 
 class MoreFormats(FormatCase):
+    def test_a_header_selects_the_message(self):
+        self.prepare(
+            source={"format": "", "message_header": "ce_type", "messages": {"com.shop.Click": "click"}}
+        )
+        producer = topics.producer(self.bootstrap)
+
+        def send(value, *types):
+            producer.produce(self.topic("moves"), value, "a", headers=[("ce_type", one) for one in types])
+            self.assertEqual(0, producer.flush(60))
+
+        send('{"region":"one"}', "com.shop.Move")
+        send('{"region":"ignored"}', "com.shop.Move", "com.shop.Click")
+        send('{"region":"two"}')
+        send('{"region":"three"}', None)
+        send("{}", "com.shop.Click")
+        send("{}", "com.shop.Tap")
+        self.start()
+        self.expect_clicks("one", "three")
+        self.wait_pending(1)
+        self.source["messages"]["com.shop.Tap"] = "click"
+        self.apply()
+        self.assertEqual({"replayed": 1}, self.replay())
+        self.expect_clicks("one", "three", "three")
+        self.source["format"] = "tagged"
+        self.source["messages"]["click"] = "click"
+        self.apply()
+        send(move("four", "click"), "com.shop.Move")
+        send(move("ignored"), "com.shop.Click")
+        self.expect_clicks("one", "three", "three", "four")
+
+    def test_a_new_source_of_declared_types_needs_their_format(self):
+        def envelope(field, name, payload, **keywords):
+            declared = {"field": field, "name": f"org.apache.kafka.connect.data.{name}", **keywords}
+            return json.dumps(
+                {"schema": {"type": "struct", "fields": [declared]}, "payload": {field: payload}}
+            )
+
+        def refusal():
+            return self.running.apply(
+                {name: one for name, one in self.all.items() if name != "kafka"}, code=1
+            )
+
+        self.prepare(source={"format": "", "messages": {}, "key_format": "json"})
+        key = envelope("day", "Date", 20516, type="int32")
+        self.put(key, envelope("region", "Decimal", "B88=", type="bytes", parameters={"scale": "2"}))
+        application, self.all = self.all, {"kafka": self.all["kafka"], "journal": {"mode": "on"}}
+        self.start()
+        self.all = application
+        for advice in (
+            'Decimal, which would be misread: give the source format = "connect"',
+            "key_format = ",
+        ):
+            self.assertIn(advice, refusal())
+        self.all["modules"].append({"path": os.environ["SHOAL_CONNECT_MODULE"]})
+        self.source["format"] = "connect"
+        self.assertIn('Date, which would be misread: give the source key_format = "connect"', refusal())
+        self.source["key_format"] = "connect"
+        self.apply()
+        self.running.wait_finished(1, 120)
+        self.running.wait(
+            lambda: "19.99" in self.running.shoal("entity", "get", "user", "2026-03-04")[1], "the price"
+        )
+
     def test_dead_letters_without_durability(self):
         self.check_letters("none")
 

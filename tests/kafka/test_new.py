@@ -133,23 +133,43 @@ class Json(ProjectCase):
         self.assertEqual({0}, set(topics.committed(self.bootstrap, "flights", "flights").values()))
 
     def test_debezium_envelopes_with_tombstones(self):
+        def declared(field, kind, name="", **keywords):
+            return {"field": field, "type": kind, "optional": True, "name": name, **keywords}
+
+        columns = [declared("id", "int32", optional=False), declared("email", "string")]
+        columns += [
+            declared("credit", "bytes", "org.apache.kafka.connect.data.Decimal", parameters={"scale": "2"}),
+            declared("born", "int32", "io.debezium.time.Date"),
+            declared("seen", "int64", "io.debezium.time.MicroTimestamp"),
+        ]
+        fields = [declared(side, "struct", "db.Value", fields=columns) for side in ("before", "after")]
+        fields.append(declared("op", "string", optional=False))
+
         def change(number, op, before, after):
-            schema = {"type": "struct", "fields": [{"type": "int32", "optional": False, "field": "id"}]}
+            key = {"schema": {"type": "struct", "fields": columns[:1]}, "payload": {"id": number}}
             source = {"connector": "postgresql", "schema": "public", "lsn": 33_227_720, "xmin": None}
             payload = {"before": before, "after": after, "source": source, "op": op, "transaction": None}
-            return {"schema": schema, "payload": {"id": number}}, {"schema": schema, "payload": payload}
+            return key, {
+                "schema": {"type": "struct", "name": "db.Envelope", "fields": fields},
+                "payload": payload,
+            }
 
-        anne, bob = ({"id": n, "email": f"user{n}@example.com", "credit": 5} for n in (1, 2))
+        anne, bob = ({"id": n, "email": f"user{n}@example.com", "credit": "BQ=="} for n in (1, 2))
+        richer = anne | {"credit": "B88=", "born": 20516, "seen": 1_772_600_767_250_001}
         changes = [change(1, "r", None, anne), change(2, "c", None, bob)]
-        changes += [change(1, "u", anne, anne | {"credit": 7.5}), change(2, "d", bob, None)]
+        changes += [change(1, "u", anne, richer), change(2, "d", bob, None)]
         self.fill("db.public.customers", 3, [*changes, (changes[-1][0], None)])
         output = self.new("db.public.customers")
         self.assertNotIn("example.com", self.text_of("db.public.customers"))
-        later = change(1, "u", anne | {"credit": 7.5}, anne)
+        later = change(1, "u", richer, anne)
         topics.produce(self.bootstrap, "db.public.customers", [map(json.dumps, later)])
         states = self.run_project(output, 6)
         self.assertEqual(["1"], list(states))
-        self.assertEqual(anne | {"credit": 7.5}, states["1"]["last"]["payload"]["before"])
+        row = states["1"]["last"]["before"]
+        self.assertEqual(
+            ("19.99", "2026-03-04", "2026-03-04T05:06:07.250001Z"),
+            (row["credit"], row["born"][:10], row["seen"]),
+        )
 
     def test_hostile_names_and_long_keys(self):
         names = ["class", "Class", "errno", "linux", "NULL", "assert", "std", "shoal", "entity_id", "1st", ""]

@@ -16,8 +16,9 @@ constexpr std::size_t example_line_bytes = 64;
 
 // The name of the module, its CMake target and its entity type.
 std::string project_name_of(const std::string& topic) {
-  const std::set<std::string> taken{"all",     "clean",   "depend",     "edit_cache",    "help",     "http",
-                                    "install", "package", "preinstall", "rebuild_cache", "registry", "test"};
+  const std::set<std::string> taken{"all",           "clean",    "connect", "depend",  "edit_cache",
+                                    "help",          "http",     "install", "package", "preinstall",
+                                    "rebuild_cache", "registry", "test"};
   const std::string name = snake_case_name(topic, "topic");
   return taken.contains(name) || name.starts_with("shoal") ? "topic_" + name : name;
 }
@@ -45,30 +46,35 @@ class ProjectWriter {
                 const std::vector<std::string>& id_fields)
       : sample_(sample), language_(language), id_fields_(id_fields), structs_(language, id_fields) {}
 
-  Result<ProjectText> write(const RegistryCall& registry) && {
-    SHOAL_TRY(values, profile_values(sample_, registry));
+  Result<ProjectText> write(const FormatCalls& formats) && {
+    SHOAL_TRY(values, profile_values(sample_, formats));
     if (!values.warning.empty()) project_.warnings.push_back(values.warning);
     project_.summary =
         fmt::format("Sampled {} records of topic {} (partitions: {}, values: {}, ", sample_.records.size(),
-                    sample_.topic, sample_.partition_count, values.uses_registry ? "registry" : "JSON");
+                    sample_.topic, sample_.partition_count, values.format.empty() ? "JSON" : values.format);
     text("name") = project_name_of(sample_.topic);
     text("module") = language_.module_path(text("name"));
     text("node") = language_.node_keys;
     text("topic") = sample_.topic;
     text("id") = id_fields_.empty() ? "key" : "message";
     add_messages(values);
-    SHOAL_TRYV(id_fields_.empty() ? use_keys(registry) : use_id_fields(values));
+    SHOAL_TRYV(id_fields_.empty() ? use_keys(formats) : use_id_fields(values));
     return std::move(project_);
   }
 
  private:
   std::string& text(const std::string& placeholder) { return project_.placeholders["@" + placeholder + "@"]; }
 
+  void add_format(std::string_view key, const std::string& format) {
+    text("source") += fmt::format("{} = \"{}\"\n", key, format);
+    if (format == "connect") project_.uses_connect = true;
+  }
+
   void add_messages(ValueProfile& values) {
     const bool has_several = values.shapes.size() > 1;
     // This message also gets the record types that the sample has missed.
     if (has_several) values.shapes.try_emplace("");
-    if (values.uses_registry) text("source") += "format = \"registry\"\n";
+    if (!values.format.empty()) add_format("format", values.format);
     NameScope names(language_);
     names.add("get", "_");
     for (const auto& [type, shape] : values.shapes) {
@@ -110,15 +116,15 @@ class ProjectWriter {
                        fmt::join(id_choices_, ", "));
   }
 
-  Result<void> use_keys(const RegistryCall& registry) {
-    SHOAL_TRY(keys, profile_keys(sample_, registry));
+  Result<void> use_keys(const FormatCalls& formats) {
+    SHOAL_TRY(keys, profile_keys(sample_, formats));
     const std::string problem = fmt::format("{} of {} sampled records have a null or unusable key",
                                             keys.without_id_count, sample_.records.size());
     if (keys.without_id_count * 2 > sample_.records.size())
       return error(ErrorCode::refused, "topic {}: {}: {}", sample_.topic, problem, id_advice());
     if (keys.without_id_count > 0)
       project_.warnings.push_back(problem + ", and will become dead letters; --id-field avoids that");
-    if (keys.format != "string") text("source") += fmt::format("key_format = \"{}\"\n", keys.format);
+    if (keys.format != "string") add_format("key_format", keys.format);
     project_.summary += fmt::format("keys: {}).", keys.format);
     return success();
   }
@@ -152,8 +158,8 @@ class ProjectWriter {
 }  // namespace
 
 Result<ProjectText> project_text(const kafka::TopicSample& sample, const Language& language,
-                                 const std::vector<std::string>& id_fields, const RegistryCall& registry) {
-  return ProjectWriter(sample, language, id_fields).write(registry);
+                                 const std::vector<std::string>& id_fields, const FormatCalls& formats) {
+  return ProjectWriter(sample, language, id_fields).write(formats);
 }
 
 }  // namespace shoal::command

@@ -19,10 +19,11 @@ struct ProjectText {
   Placeholders placeholders;
   std::string summary;  // one sentence about the sample
   std::vector<std::string> warnings;
+  bool uses_connect = false;  // the source needs the module `connect`
 };
 
 // Without `id_fields`, the keys are the ids. Fails if the records are not recognized, or have no ids.
 Result<ProjectText> project_text(const kafka::TopicSample& sample, const Language& language,
-                                 const std::vector<std::string>& id_fields, const RegistryCall& registry);
+                                 const std::vector<std::string>& id_fields, const FormatCalls& formats);
 
 }  // namespace shoal::command

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "host/kafka/connect_envelope.hpp"
 #include "host/kafka/json_key.hpp"
 #include "host/kafka/key_format.hpp"
 #include "shoal/abi/entity.h"
@@ -49,35 +50,29 @@ Result<OrderedJson> parse_json_object(std::string_view text, unsigned depth_max)
 
 class ValueProfiler {
  public:
-  ValueProfiler(ValueProfile& profile, const RegistryCall& registry)
-      : profile_(profile), registry_(registry) {}
+  ValueProfiler(ValueProfile& profile, const FormatCalls& formats) : profile_(profile), formats_(formats) {}
 
   // Fails with invalid_argument if the value would become a dead letter.
   Result<void> add(const kafka::SampledRecord& record) {
-    return profile_.uses_registry ? add_framed(record) : add_json(*record.value);
+    return profile_.format.empty() ? add_json(*record.value) : add_converted(record);
   }
 
  private:
   Result<void> add_json(const std::string& bytes) {
     SHOAL_TRY(value, parse_json_object(bytes, detail::depth_max));
-    // Kafka Connect's JSON converter repeats its schema in every record.
-    if (value.size() == 2 && value.contains("payload") && value.contains("schema") &&
-        value["schema"].is_object())
-      value.erase("schema");
     profile_.shapes[""].add_value(retain(std::move(value)));
     return success();
   }
 
-  Result<void> add_framed(const kafka::SampledRecord& record) {
-    SHOAL_TRY(converted, registry_(RegistryRequest::value, record));
+  Result<void> add_converted(const kafka::SampledRecord& record) {
+    const FormatCall& convert = formats_.of(profile_.format);
+    SHOAL_TRY(converted, convert(FormatRequest::value, record));
     SHOAL_TRY(value, parse_json_object(converted.json, detail::depth_max));
     const std::string& type = converted.type_name;
     const bool has_message = profile_.shapes.contains(type) || profile_.shapes.size() < record_types_max;
     Shape& shape = profile_.shapes[has_message ? type : ""];
-    const std::string id =
-        record.value_schema_id.empty() ? record.value->substr(0, framing_bytes) : record.value_schema_id;
-    if (described_.insert(id + type).second) {
-      SHOAL_TRY(described, registry_(RegistryRequest::value_schema, record));
+    if (described_.insert(schema_id_of(record) + type).second) {
+      SHOAL_TRY(described, convert(FormatRequest::value_schema, record));
       SHOAL_TRY(schema, parse_json_object(described.json, schema_depth_max));
       shape.add_schema(retain(std::move(schema)));
     }
@@ -86,35 +81,41 @@ class ValueProfiler {
     return success();
   }
 
+  std::string schema_id_of(const kafka::SampledRecord& record) const {
+    if (profile_.format == "connect") return std::string(kafka::connect_schema_of(*record.value));
+    return record.value_schema_id.empty() ? record.value->substr(0, framing_bytes) : record.value_schema_id;
+  }
+
   const OrderedJson& retain(OrderedJson document) {
     return *profile_.documents.emplace_back(std::make_shared<const OrderedJson>(std::move(document)));
   }
 
   ValueProfile& profile_;
-  const RegistryCall& registry_;
+  const FormatCalls& formats_;
   std::set<std::string> described_;  // schema ids with type names
   std::size_t converted_bytes_ = 0;
 };
 
 // A key of 8 bytes can be both framed and a long.
-std::string likely_key_format(const kafka::SampledRecord& record, const RegistryCall& registry) {
+std::string likely_key_format(const kafka::SampledRecord& record, const FormatCalls& formats) {
   if (!record.key_schema_id.empty()) return "registry";
   const std::string_view key = record.key;
+  if (!kafka::connect_schema_of(key).empty()) return "connect";
   if (key.starts_with('{') || key.starts_with('"')) {
     if (std::string id; kafka::id_of_json_key(key, id)) return "json";
   }
   if (detail::is_utf8(key) && std::ranges::none_of(key, [](unsigned char byte) { return byte < ' '; }))
     return "string";
-  if (is_framed(key) && (registry || key.size() != 8)) return "registry";
+  if (is_framed(key) && (formats.registry || key.size() != 8)) return "registry";
   return key.size() == 4 ? "int" : key.size() == 8 ? "long" : key.size() == 16 ? "uuid" : "string";
 }
 
 // Returns 0 if the key is not in the format.
 Result<std::size_t> id_size_of(const kafka::SampledRecord& record, const std::string& format,
-                               const RegistryCall& registry) {
+                               const FormatCalls& formats) {
   std::string key = record.key;
-  if (format == "registry") {
-    auto converted = registry(RegistryRequest::key, record);
+  if (format == "registry" || format == "connect") {
+    auto converted = formats.of(format)(FormatRequest::key, record);
     if (!converted && converted.error().code != ErrorCode::invalid_argument) return converted.error();
     key = converted ? std::move(converted).value().json : "";
   } else if (format != "json") {
@@ -126,10 +127,10 @@ Result<std::size_t> id_size_of(const kafka::SampledRecord& record, const std::st
 }
 
 Result<KeyProfile> keys_as(const std::string& format, const kafka::TopicSample& sample,
-                           const RegistryCall& registry) {
+                           const FormatCalls& formats) {
   KeyProfile profile{format};
   for (const kafka::SampledRecord& record : sample.records) {
-    SHOAL_TRY(size, id_size_of(record, format, registry));
+    SHOAL_TRY(size, id_size_of(record, format, formats));
     if (size == 0 || size > SHOAL_ENTITY_ID_BYTES_MAX) ++profile.without_id_count;
   }
   return profile;
@@ -137,21 +138,23 @@ Result<KeyProfile> keys_as(const std::string& format, const kafka::TopicSample& 
 
 }  // namespace
 
-Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const RegistryCall& registry) {
+Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const FormatCalls& formats) {
   ValueProfile profile;
   std::size_t framed_count = 0;
+  std::size_t envelope_count = 0;
   for (const kafka::SampledRecord& record : sample.records) {
     if (!record.value) ++profile.tombstone_count;
     if (record.value && (is_framed(*record.value) || !record.value_schema_id.empty())) ++framed_count;
+    if (record.value && !kafka::connect_schema_of(*record.value).empty()) ++envelope_count;
   }
   const std::size_t count = sample.records.size() - profile.tombstone_count;
   if (count == 0) {
     return error(ErrorCode::refused, "topic {} {}: produce some typical records first", sample.topic,
                  sample.records.empty() ? "is empty" : "has only tombstones in the sample");
   }
-  profile.uses_registry = framed_count * 2 >= count;
-  if (profile.uses_registry && !registry) return registry_is_needed(sample.topic, "values");
-  ValueProfiler profiler(profile, registry);
+  profile.format = framed_count * 2 >= count ? "registry" : envelope_count * 2 >= count ? "connect" : "";
+  if (profile.format == "registry" && !formats.registry) return registry_is_needed(sample.topic, "values");
+  ValueProfiler profiler(profile, formats);
   std::size_t invalid_count = 0;
   std::string example;
   for (const kafka::SampledRecord& record : sample.records) {
@@ -178,21 +181,21 @@ Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const Regi
   return profile;
 }
 
-Result<KeyProfile> profile_keys(const kafka::TopicSample& sample, const RegistryCall& registry) {
+Result<KeyProfile> profile_keys(const kafka::TopicSample& sample, const FormatCalls& formats) {
   std::map<std::string, std::size_t> votes{{"string", 0}};
   bool could_be_longs = true;
   for (const kafka::SampledRecord& record : sample.records) {
     if (record.key.empty()) continue;
-    ++votes[likely_key_format(record, registry)];
+    ++votes[likely_key_format(record, formats)];
     could_be_longs = could_be_longs && record.key.size() == 8;
   }
   std::string format =
       std::ranges::max_element(votes, {}, [](const auto& vote) { return vote.second; })->first;
   if (format == "long" && !could_be_longs && votes.contains("registry")) format = "registry";
-  if (format == "registry" && !registry) return registry_is_needed(sample.topic, "keys");
-  Result<KeyProfile> profile = keys_as(format, sample, registry);
+  if (format == "registry" && !formats.registry) return registry_is_needed(sample.topic, "keys");
+  Result<KeyProfile> profile = keys_as(format, sample, formats);
   const bool fits = profile && profile.value().without_id_count * 2 <= sample.records.size();
-  if (format == "registry" && could_be_longs && !fits) return keys_as("long", sample, registry);
+  if (format == "registry" && could_be_longs && !fits) return keys_as("long", sample, formats);
   return profile;
 }
 

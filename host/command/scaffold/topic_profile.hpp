@@ -17,20 +17,27 @@
 
 namespace shoal::command {
 
-enum class RegistryRequest : std::uint8_t { key, value, value_schema };
+enum class FormatRequest : std::uint8_t { key, value, value_schema };
 
-struct RegistryReply {
+struct FormatReply {
   std::string json;
   std::string type_name{};
 };
 
-// Converts a key or a value with the format `registry`. Fails with invalid_argument if they cannot be
-// converted, and with another code if the registry is at fault. It is empty if the user has named no
-// registry.
-using RegistryCall = std::function<Result<RegistryReply>(RegistryRequest, const kafka::SampledRecord&)>;
+// Converts a key or a value with a module's format. Fails with invalid_argument if they cannot be converted,
+// and with another code if the module or the registry is at fault.
+using FormatCall = std::function<Result<FormatReply>(FormatRequest, const kafka::SampledRecord&)>;
+
+struct FormatCalls {
+  // Requires: the format is one of the two.
+  const FormatCall& of(std::string_view format) const { return format == "connect" ? connect : registry; }
+
+  FormatCall registry;  // empty if the user has named no registry
+  FormatCall connect;
+};
 
 struct ValueProfile {
-  bool uses_registry = false;
+  std::string format;                                         // a value of `format`; empty for plain JSON
   std::map<std::string, Shape> shapes;                        // by the record type's name, which may be empty
   std::vector<std::shared_ptr<const OrderedJson>> documents;  // what the shapes point into
   std::size_t tombstone_count = 0;
@@ -43,7 +50,7 @@ struct KeyProfile {
 };
 
 // Fails unless at least half of the values are objects in one format.
-Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const RegistryCall& registry);
-Result<KeyProfile> profile_keys(const kafka::TopicSample& sample, const RegistryCall& registry);
+Result<ValueProfile> profile_values(const kafka::TopicSample& sample, const FormatCalls& formats);
+Result<KeyProfile> profile_keys(const kafka::TopicSample& sample, const FormatCalls& formats);
 
 }  // namespace shoal::command

@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "host/command/installation.hpp"
@@ -35,8 +36,12 @@ Result<config::Config> load_connection(const Connection& connection, const Proce
   return std::move(loaded.config);
 }
 
-Result<std::shared_ptr<const modules::Format>> load_registry_format(const config::Module& module,
-                                                                    const std::filesystem::path& copies) {
+std::filesystem::path bundled_module(const std::string& name) {
+  return Installation::of_this_program().modules / (name + ".so");
+}
+
+Result<std::shared_ptr<const modules::Format>> load_bundled_format(const config::Module& module,
+                                                                   const std::filesystem::path& copies) {
   if (std::error_code ignored; !std::filesystem::exists(module.path, ignored)) {
     return error(ErrorCode::not_found, "{} is missing: install the whole package, or run ./dev build",
                  module.path.string());
@@ -48,14 +53,14 @@ Result<std::shared_ptr<const modules::Format>> load_registry_format(const config
   SHOAL_TRYV(generation->init(module.config));
   SHOAL_TRY(formats, modules::formats_of(generation));
   if (formats.empty() || !formats.front()->reads() || !formats.front()->describes())
-    return error(ErrorCode::refused, "{} is not Shoal's module `registry`: reinstall it",
+    return error(ErrorCode::refused, "{} is not Shoal's module of that name: reinstall it",
                  module.path.string());
   return formats.front();
 }
 
-Result<RegistryReply> call_registry(modules::FormatConverter& converter, const TopicProjectOptions& options,
-                                    RegistryRequest request, const kafka::SampledRecord& sampled) {
-  const bool is_key = request == RegistryRequest::key;
+Result<FormatReply> call_format(modules::FormatConverter& converter, const TopicProjectOptions& options,
+                                FormatRequest request, const kafka::SampledRecord& sampled) {
+  const bool is_key = request == FormatRequest::key;
   const std::string& schema_id = is_key ? sampled.key_schema_id : sampled.value_schema_id;
   shoal_header header{to_bytes(is_key ? kafka::key_schema_header : kafka::value_schema_header),
                       to_bytes(std::string_view(schema_id))};
@@ -73,8 +78,8 @@ Result<RegistryReply> call_registry(modules::FormatConverter& converter, const T
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
   while (true) {
     const modules::Conversion result =
-        request == RegistryRequest::value_schema ? converter.describe(input) : converter.decode(input);
-    if (result.is_ok()) return RegistryReply{std::string(result.bytes), std::string(result.type_name)};
+        request == FormatRequest::value_schema ? converter.describe(input) : converter.decode(input);
+    if (result.is_ok()) return FormatReply{std::string(result.bytes), std::string(result.type_name)};
     if (result.outcome == modules::Conversion::Outcome::invalid)
       return error(ErrorCode::invalid_argument, printable(result.reason));
     if (std::chrono::steady_clock::now() >= deadline)
@@ -84,6 +89,28 @@ Result<RegistryReply> call_registry(modules::FormatConverter& converter, const T
   }
 }
 
+// Loads a module's format at the first call, since most topics need none.
+class BundledFormat {
+ public:
+  BundledFormat(config::Module module, const TopicProjectOptions& options)
+      : module_(std::move(module)), options_(options) {}
+
+  Result<FormatReply> operator()(FormatRequest request, const kafka::SampledRecord& record) {
+    if (!converter_) {
+      SHOAL_TRY(copies, modules::TemporaryDirectory::make());
+      SHOAL_TRY(format, load_bundled_format(module_, copies_.emplace(std::move(copies)).path()));
+      converter_.emplace(format);
+    }
+    return call_format(*converter_, options_, request, record);
+  }
+
+ private:
+  config::Module module_;
+  const TopicProjectOptions& options_;
+  std::optional<modules::TemporaryDirectory> copies_;
+  std::optional<modules::FormatConverter> converter_;
+};
+
 Result<ProjectText> sample_project(const TopicProjectOptions& options, const Language& language,
                                    const config::Config& config) {
   const auto sample = kafka::sample_topic(config.kafka, options.topic, options.timeout);
@@ -92,15 +119,14 @@ Result<ProjectText> sample_project(const TopicProjectOptions& options, const Lan
                  options.topic, config.kafka.bootstrap_servers);
   }
   if (!sample) return sample.error();
-  if (options.connection.registry_url.empty())
-    return project_text(sample.value(), language, options.id_fields, {});
-  SHOAL_TRY(copies, modules::TemporaryDirectory::make());
-  SHOAL_TRY(format, load_registry_format(config.modules.at(0), copies.path()));
-  modules::FormatConverter converter(format);
-  return project_text(sample.value(), language, options.id_fields,
-                      [&](RegistryRequest request, const kafka::SampledRecord& record) {
-                        return call_registry(converter, options, request, record);
-                      });
+  config::Module connect_module;
+  connect_module.path = bundled_module("connect");
+  BundledFormat connect(std::move(connect_module), options);
+  FormatCalls formats{.registry = {}, .connect = std::ref(connect)};
+  std::optional<BundledFormat> registry;
+  if (!options.connection.registry_url.empty())
+    formats.registry = std::ref(registry.emplace(config.modules.at(0), options));
+  return project_text(sample.value(), language, options.id_fields, formats);
 }
 
 }  // namespace
@@ -108,8 +134,7 @@ Result<ProjectText> sample_project(const TopicProjectOptions& options, const Lan
 Result<ProjectText> topic_project(TopicProjectOptions options, const Language& language,
                                   const Process& process) {
   const auto connect = [&](Secrets secrets) {
-    return connection_of(options.connection, Installation::of_this_program().modules / "registry.so",
-                         process.working_directory, secrets);
+    return connection_of(options.connection, bundled_module("registry"), process.working_directory, secrets);
   };
   SHOAL_TRY(config, load_connection(connect(Secrets::write), process));
   spdlog::set_level(spdlog::level::off);
@@ -117,7 +142,10 @@ Result<ProjectText> topic_project(TopicProjectOptions options, const Language& l
   options.connection.bootstrap_servers = config.kafka.bootstrap_servers;
   const Connection connection = connect(Secrets::omit);
   project.placeholders["@connection@"] = connection.host_toml;
-  project.placeholders["@registry@"] = connection.module_toml.empty() ? "" : connection.module_toml + "\n";
+  std::string& formats = project.placeholders["@formats@"];
+  if (!connection.module_toml.empty()) formats = connection.module_toml + "\n";
+  if (project.uses_connect)
+    formats += fmt::format("[[modules]]\npath = {}\n\n", toml_string(bundled_module("connect")));
   for (const std::string& variable : connection.secret_variables)
     project.warnings.push_back("secrets are not written into the project: set the environment variable " +
                                variable);

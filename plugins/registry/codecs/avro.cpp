@@ -30,11 +30,13 @@ class AvroShape : ShapeWriter<AvroType> {
       case AvroKind::local_timestamp:
         return type("string", "date-time");
       case AvroKind::date:
+      case AvroKind::zoned_date:
         return type("string", "date");
       case AvroKind::array:
         type("array");
         return member("items", [&] { keywords(*avro.element); });
       case AvroKind::map:
+        if (avro.has_compound_keys()) return type("array");
         type("object");
         return member("additionalProperties", [&] { keywords(*avro.element); });
       case AvroKind::duration:
@@ -47,7 +49,7 @@ class AvroShape : ShapeWriter<AvroType> {
       case AvroKind::record:
         return refer_to(avro);
       default:
-        return type("string");
+        return type("string", avro.is_time_text ? "date-time" : "");
     }
   }
 
@@ -70,21 +72,23 @@ class AvroSchema final : public Schema {
     for (const SchemaReference& reference : references) {
       try {
         types_.add(reference.text);
+        key_types_.add(reference.text);
       } catch (const SchemaError& error) {
         throw SchemaError("reference '" + reference.name + "': " + error.what());
       }
     }
     root_ = &types_.add(text);
+    key_root_ = &key_types_.add(text);
   }
 
   std::string_view decode(const Payload& payload, Workspace& workspace, Buffer& out) const override {
-    return read_avro(*root_, payload, workspace, out);
+    return read_avro(root_of(payload), payload, workspace, out);
   }
 
   std::string_view describe(const Payload& payload, Buffer& out) const override {
     WireCursor in(payload.bytes);
-    const AvroType& type = read_branch(*root_, in);
-    AvroShape(out).write(type);
+    const AvroType& type = read_branch(root_of(payload), in);
+    describe_avro(type, out);
     return type.name;
   }
 
@@ -93,11 +97,18 @@ class AvroSchema final : public Schema {
   }
 
  private:
-  AvroTypes types_;
+  const AvroType& root_of(const Payload& payload) const { return payload.is_key ? *key_root_ : *root_; }
+
+  AvroTypes types_{AvroTypes::Part::value};
+  AvroTypes key_types_{AvroTypes::Part::key};
   const AvroType* root_;
+  const AvroType* key_root_;
 };
 
 }  // namespace
+
+void describe_avro(const AvroType& type, Buffer& out) { AvroShape(out).write(type); }
+
 }  // namespace shoal::registry::codecs
 
 namespace shoal::registry {

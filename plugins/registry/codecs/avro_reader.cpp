@@ -2,6 +2,7 @@
 // limit of the output also bounds the time for values that take no input.
 
 #include "avro_types.hpp"
+#include "logical_types.hpp"
 
 namespace shoal::registry::codecs {
 namespace {
@@ -9,8 +10,8 @@ namespace {
 template <class Output>
 class AvroReader {
  public:
-  AvroReader(std::string_view bytes, Workspace& workspace, Buffer& out)
-      : in_(bytes), out_(out, in_, workspace), text_(workspace.text) {}
+  AvroReader(const Payload& payload, Workspace& workspace, Buffer& out)
+      : in_(payload.bytes), out_(out, in_, workspace), text_(workspace.text), is_key_(payload.is_key) {}
 
   std::string_view read_all(const AvroType& root) {
     const AvroType& type = read_branch(root, in_);
@@ -47,7 +48,13 @@ class AvroReader {
       case AvroKind::timestamp:
       case AvroKind::local_timestamp:
       case AvroKind::date:
+      case AvroKind::time_of_day:
+      case AvroKind::elapsed:
         return time(type);
+      case AvroKind::zoned_date:
+        return out_.text(date_without_zone(sized()));
+      case AvroKind::variable_decimal:
+        return variable_decimal();
       case AvroKind::record:
         return record(type);
       case AvroKind::array:
@@ -107,11 +114,15 @@ class AvroReader {
 
   void time(const AvroType& type) {
     const std::int64_t ticks = in_.zigzag();
-    const detail::IsoTimeText iso(ticks, type.tick);
-    std::string_view text = iso.view();
-    if (text.empty()) return out_.integer(ticks);
-    if (type.kind == AvroKind::local_timestamp) text.remove_suffix(1);
-    out_.text(type.kind == AvroKind::date ? text.substr(0, text.find('T')) : text);
+    const std::string_view text = format_time(type, ticks, text_);
+    const bool has_signed_year = text.front() == '+' || text.front() == '-';
+    is_key_&& has_signed_year ? out_.integer(ticks) : out_.text(text);
+  }
+
+  void variable_decimal() {
+    const auto scale = static_cast<std::int32_t>(in_.zigzag());
+    out_.text(in_.decimal(sized(), scale, text_));
+    out_.require_capacity();
   }
 
   void duration() {
@@ -155,14 +166,15 @@ class AvroReader {
   WireCursor in_;
   Output out_;
   std::string& text_;
+  bool is_key_;
 };
 
 }  // namespace
 
 std::string_view read_avro(const AvroType& type, const Payload& payload, Workspace& workspace, Buffer& out) {
   if (payload.codec == SHOAL_CODEC_JSON)
-    return AvroReader<JsonOutput>(payload.bytes, workspace, out).read_all(type);
-  return AvroReader<MsgpackOutput>(payload.bytes, workspace, out).read_all(type);
+    return AvroReader<JsonOutput>(payload, workspace, out).read_all(type);
+  return AvroReader<MsgpackOutput>(payload, workspace, out).read_all(type);
 }
 
 }  // namespace shoal::registry::codecs

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "logical_types.hpp"
+
 namespace shoal::registry::codecs {
 namespace {
 
@@ -20,7 +22,20 @@ std::optional<AvroKind> primitive_kind(std::string_view name) {
   return std::nullopt;
 }
 
-const Node& attribute(const Node& schema, const std::string& name, std::optional<Node::Kind> kind = {}) {
+std::string qualified(std::string_view name, std::string_view space) {
+  if (name.starts_with('.')) return std::string(name.substr(1));
+  if (space.empty() || name.find('.') != std::string_view::npos) return std::string(name);
+  return std::string(space).append(".").append(name);
+}
+
+void add_to_index(std::string_view name, AvroType& type) {
+  if (!type.index.emplace(name, static_cast<std::uint32_t>(type.index.size())).second)
+    throw SchemaError("'" + type.name + "' has '" + std::string(name) + "' twice");
+}
+
+}  // namespace
+
+const Node& attribute(const Node& schema, const std::string& name, std::optional<Node::Kind> kind) {
   const Node* const found = schema.find(name);
   if (found == nullptr) throw SchemaError("\"" + name + "\" is missing");
   if (kind && found->kind != *kind)
@@ -35,52 +50,15 @@ std::optional<std::uint32_t> count_attribute(const Node& schema, std::string_vie
   return static_cast<std::uint32_t>(found->number);
 }
 
-std::string qualified(std::string_view name, std::string_view space) {
-  if (name.starts_with('.')) return std::string(name.substr(1));
-  if (space.empty() || name.find('.') != std::string_view::npos) return std::string(name);
-  return std::string(space).append(".").append(name);
-}
-
-void add_to_index(std::string_view name, AvroType& type) {
-  if (!type.index.emplace(name, static_cast<std::uint32_t>(type.index.size())).second)
-    throw SchemaError("'" + type.name + "' has '" + std::string(name) + "' twice");
-}
-
-// The specification requires that an unknown or invalid logical type is ignored.
-void apply_logical_type(const Node& schema, AvroType& type) {
-  const Node* const logical = schema.find("logicalType");
-  if (logical == nullptr) return;
-  std::string_view name = logical->text;
-  if (type.kind == AvroKind::int32 && name == "date") {
-    type.kind = AvroKind::date;
-    type.tick.seconds = detail::seconds_per_day;
-  } else if (type.kind == AvroKind::int64) {
-    const bool is_local = name.starts_with("local-");
-    if (is_local) name.remove_prefix(6);
-    if (name == "timestamp-millis") type.tick.per_second = 1000;
-    if (name == "timestamp-micros") type.tick.per_second = 1'000'000;
-    if (name == "timestamp-nanos") type.tick.per_second = 1'000'000'000;
-    if (type.tick.per_second > 1) type.kind = is_local ? AvroKind::local_timestamp : AvroKind::timestamp;
-  } else if (type.kind == AvroKind::bytes) {
-    type.precision = count_attribute(schema, "precision").value_or(0);
-    const auto scale = schema.find("scale") == nullptr ? 0 : count_attribute(schema, "scale");
-    if (name == "decimal" && type.precision > 0 && scale && *scale <= type.precision) {
-      type.kind = AvroKind::decimal;
-      type.scale = static_cast<std::int32_t>(*scale);
-    }
-    if (name == "big-decimal" && !type.size) type.kind = AvroKind::big_decimal;
-    if (name == "uuid" && type.size == 16U) type.kind = AvroKind::uuid;
-    if (name == "duration" && type.size == 12U) type.kind = AvroKind::duration;
-  }
-}
-
-}  // namespace
-
 const AvroType& AvroTypes::add(std::string_view text) {
   Source& source = sources_.emplace_back();
   source.text = text;
   try {
-    return parse(source.document.parse(source.text, {.depth_max = avro_schema_depth_max}), "");
+    const Node& schema = source.document.parse(
+        source.text,
+        {.depth_max = avro_schema_depth_max, .node_count_max = schema_node_count_max - node_count_});
+    node_count_ += 1 + schema.descendant_count;
+    return parse(schema, "");
   } catch (const DecodeError& error) {
     throw SchemaError(error.what());
   }
@@ -95,7 +73,7 @@ const AvroType& AvroTypes::parse(const Node& schema, std::string_view space) {
     AvroType& type = types_.emplace_back();
     type.kind = *kind;
     type.name = name;
-    apply_logical_type(schema, type);
+    apply_logical_types(schema, type);
     return type;
   }
   if (schema.is_text()) return resolve(name, space);
@@ -112,7 +90,6 @@ const AvroType& AvroTypes::parse(const Node& schema, std::string_view space) {
     type.kind = AvroKind::bytes;
     type.size = count_attribute(schema, "size");
     if (!type.size) throw SchemaError("'" + type.name + "' has no valid \"size\"");
-    apply_logical_type(schema, type);
   } else if (name == "enum") {
     type.kind = AvroKind::enumeration;
     for (const Node& symbol : attribute(schema, "symbols", Node::Kind::array)) {
@@ -123,6 +100,7 @@ const AvroType& AvroTypes::parse(const Node& schema, std::string_view space) {
     type.kind = AvroKind::record;
     parse_fields(schema, type);
   }
+  apply_logical_types(schema, type);
   return type;
 }
 
@@ -152,6 +130,15 @@ void AvroTypes::parse_fields(const Node& schema, AvroType& record) {
       throw SchemaError("field '" + std::string(name) + "': " + error.what());
     }
   }
+}
+
+// Kafka Connect's Avro converters keep the name of a type that Avro lacks in "connect.name".
+void AvroTypes::apply_logical_types(const Node& schema, AvroType& type) const {
+  const AvroKind underlying = type.kind;
+  apply_avro_logical_type(schema, type);
+  if (part_ == Part::key && type.counts_span()) type.kind = underlying;
+  const Node* const name = schema.find("connect.name");
+  if (name != nullptr && part_ == Part::value) apply_connect_name(name->text, type);
 }
 
 // Several references may contain the same type, so a later definition replaces an earlier one.

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "avro_types.hpp"
+#include "logical_types.hpp"
 #include "shape_writer.hpp"
+#include "shoal/detail/time_spellings.hpp"
 
 namespace shoal::registry::codecs {
 namespace {
@@ -15,9 +17,10 @@ bool names_branch(std::string_view key, const AvroType& branch) {
   const auto is_between = [&](AvroKind first, AvroKind last) {
     return branch.kind >= first && branch.kind <= last;
   };
-  if (key == "integer" || key == "duration") return is_between(AvroKind::int32, AvroKind::int64);
+  if (key == "integer" || key == "duration")
+    return is_between(AvroKind::int32, AvroKind::int64) || branch.counts_span();
   if (key == "number") return is_between(AvroKind::real64, AvroKind::real32);
-  if (key == "time") return is_between(AvroKind::timestamp, AvroKind::date);
+  if (key == "time") return is_between(AvroKind::timestamp, AvroKind::zoned_date);
   if (key == "string")
     return branch.kind == AvroKind::enumeration || is_between(AvroKind::decimal, AvroKind::bytes);
   return key == "object" && branch.kind == AvroKind::map;
@@ -60,9 +63,14 @@ class AvroWriter : Encoder {
         return symbol(type, value);
       case AvroKind::timestamp:
       case AvroKind::local_timestamp:
-        return value.is_integer() ? integer<std::int64_t>(value) : time(type, value);
       case AvroKind::date:
-        return value.is_integer() ? integer<std::int32_t>(value) : time(type, value);
+      case AvroKind::time_of_day:
+      case AvroKind::elapsed:
+        return time(type, value);
+      case AvroKind::zoned_date:
+        return zoned_date(value);
+      case AvroKind::variable_decimal:
+        return value.kind == Node::Kind::object ? record(type, value) : variable_decimal(value);
       case AvroKind::record:
         return record(type, value);
       case AvroKind::array:
@@ -77,6 +85,10 @@ class AvroWriter : Encoder {
   }
 
   void put_count(std::size_t count) { put_varint(count << 1); }
+  void put_sized(std::string_view bytes) {
+    put_count(bytes.size());
+    out_.append(bytes);
+  }
 
   template <class Integer>
   bool integer(const Node& value) {
@@ -88,8 +100,7 @@ class AvroWriter : Encoder {
 
   bool string(const Node& value) {
     if (!read_text(value)) return false;
-    put_count(value.text.size());
-    out_.append(value.text);
+    put_sized(value.text);
     return true;
   }
 
@@ -102,11 +113,35 @@ class AvroWriter : Encoder {
   }
 
   bool time(const AvroType& type, const Node& value) {
-    detail::Instant instant;
-    if (!read_time(value, instant)) return false;
-    const std::optional<std::int64_t> ticks = detail::ticks_of(instant, type.tick);
-    if (!ticks) return reject("the time is out of the field's range");
+    const bool is_narrow = type.name == "int";
+    if (value.is_integer() || (type.counts_span() && !value.is_text()))
+      return is_narrow ? integer<std::int32_t>(value) : integer<std::int64_t>(value);
+    std::optional<detail::Instant> instant;
+    if (type.counts_span()) {
+      instant = detail::DurationParser::parse(value.text);
+      if (!instant) return reject("expected an integer, or a duration such as PT1M30S or 00:01:30");
+    } else if (!read_time(value, instant.emplace())) {
+      return false;
+    }
+    const std::optional<std::int64_t> ticks = detail::ticks_of(*instant, type.tick);
+    if (!ticks || (is_narrow && !std::in_range<std::int32_t>(*ticks)))
+      return reject("the time is out of the field's range");
     put_varint(to_zigzag(*ticks));
+    return true;
+  }
+
+  bool zoned_date(const Node& value) {
+    if (!read_text(value)) return false;
+    workspace_.text.assign(date_without_zone(value.text.substr(0, value.text.find('T')))) += 'Z';
+    put_sized(workspace_.text);
+    return true;
+  }
+
+  bool variable_decimal(const Node& value) {
+    ParsedDecimal parsed;
+    if (!read_decimal(value, std::nullopt, parsed)) return false;
+    put_varint(to_zigzag(parsed.scale));
+    put_sized(workspace_.text);
     return true;
   }
 
@@ -239,8 +274,7 @@ class AvroWriter : Encoder {
     if (!read_decimal(value, has_own_scale ? std::nullopt : std::optional(type.scale), parsed)) return false;
     std::string& unscaled = workspace_.text;
     if (has_own_scale) {
-      put_count(unscaled.size());
-      out_.append(unscaled);
+      put_sized(unscaled);
       put_varint(to_zigzag(parsed.scale));
       return true;
     }

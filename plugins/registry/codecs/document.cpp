@@ -36,6 +36,8 @@ void Document::read(Parser& parser, std::string_view key, unsigned depth) {
   detail::Token token = parser.next();
   token.text = retain(token.text);
   const std::size_t index = nodes_.size();
+  if (index == syntax_.node_count_max)
+    parser.fail("there are more than " + std::to_string(index) + " values");
   nodes_.push_back({token, key});
   const bool is_object = token.kind == Node::Kind::object;
   if (!is_object && token.kind != Node::Kind::array) return;

@@ -2,6 +2,7 @@
 // A Document is a parsed JSON or MessagePack value. Writers need one because a schema orders the fields
 // differently from a struct, and because they may try several branches of a union.
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -34,11 +35,15 @@ struct Node : detail::Token {
   std::uint32_t descendant_count = 0;
 };
 
+// A compiled schema takes about 400 bytes for each type.
+inline constexpr std::size_t schema_node_count_max = 200'000;
+
 class Document {
  public:
   struct Syntax {
     shoal_codec codec = SHOAL_CODEC_JSON;
     unsigned depth_max = detail::depth_max;
+    std::size_t node_count_max = std::size_t{1} << 20;  // 64 MiB
   };
 
   // The result refers to `bytes`, and is valid until the next call. Throws DecodeError.

@@ -63,7 +63,7 @@ inline char* data_of(Buffer& buffer) { return buffer.prepare(0) - buffer.size();
 class BoundedOutput {
  public:
   // Errors get their path from `in`.
-  BoundedOutput(Buffer& out, const WireCursor& in, const Workspace& workspace)
+  BoundedOutput(Buffer& out, const detail::ReadCursor& in, const Workspace& workspace)
       : out_(out), in_(in), size_max_(out.size() + workspace.bytes_max) {}
 
   // Fails unless the output is within its limit with `size` more bytes. Requires: size <= 2^63.
@@ -75,7 +75,7 @@ class BoundedOutput {
 
  protected:
   Buffer& out_;
-  const WireCursor& in_;
+  const detail::ReadCursor& in_;
 
  private:
   std::size_t size_max_;
@@ -86,6 +86,12 @@ class JsonOutput : public BoundedOutput {
  public:
   using BoundedOutput::BoundedOutput;
 
+  // Requires: `json` is one valid value.
+  [[gnu::always_inline]] void encoded(std::string_view json) {
+    require_capacity(json.size());
+    out_.append(json);
+    out_.append(',');
+  }
   void null() { out_.append("null,"); }
   void boolean(bool value) { out_.append(value ? "true," : "false,"); }
 

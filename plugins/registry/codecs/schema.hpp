@@ -21,6 +21,9 @@ struct Payload {
   std::string_view bytes;
   shoal_codec codec = SHOAL_CODEC_JSON;  // JSON or MSGPACK: what `decode` writes, or what `encode` reads
   std::span<const int> indexes = {};     // the path to a Protobuf message; empty for the file's first one
+  // A key becomes an entity's id, which must never change. So only Avro's own decimals, UUIDs, dates and
+  // timestamps become text in a key.
+  bool is_key = false;
 };
 
 // Conversions append to `out`, and leave a partial result there if they throw. They refuse more than 32

@@ -23,6 +23,13 @@ constexpr std::int64_t from_zigzag(std::uint64_t bits) {
   return static_cast<std::int64_t>(bits >> 1 ^ (0 - (bits & 1)));
 }
 
+// Like format_decimal, but returns `text`, or fails at the position of `in`.
+inline std::string_view checked_decimal(const detail::ReadCursor& in, std::string_view unscaled,
+                                        std::int32_t scale, std::string& text) {
+  if (!format_decimal(unscaled, scale, text)) in.fail("the decimal has more than 2,000 digits");
+  return text;
+}
+
 class WireCursor : public detail::ReadCursor {
  public:
   explicit WireCursor(std::string_view input) : ReadCursor(input), limit_(end_) {}
@@ -63,8 +70,7 @@ class WireCursor : public detail::ReadCursor {
   }
 
   std::string_view decimal(std::string_view unscaled, std::int32_t scale, std::string& text) const {
-    if (!format_decimal(unscaled, scale, text)) fail("the decimal has more than 2,000 digits");
-    return text;
+    return checked_decimal(*this, unscaled, scale, text);
   }
 
  private:

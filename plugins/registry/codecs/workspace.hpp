@@ -49,6 +49,7 @@ struct Rejection {
 struct Workspace {
   std::size_t bytes_max = codecs::converted_bytes_max;  // of a result; only tests lower it
   std::string text;
+  std::string bytes;
 
   // For writing.
   codecs::Document document;

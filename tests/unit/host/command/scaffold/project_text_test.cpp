@@ -32,16 +32,19 @@ std::string generated(const SampledTopic& topic, const Language& language = cpp_
     const std::string& key = topic.keys[sample.records.size() % topic.keys.size()];
     sample.records.push_back({Partition{0}, Offset{std::ssize(sample.records)}, key, value});
   }
-  const RegistryCall registry = [&](RegistryRequest request,
-                                    const kafka::SampledRecord& record) -> Result<RegistryReply> {
-    const std::string_view bytes = request == RegistryRequest::key ? record.key : *record.value;
+  const FormatCall registry = [&](FormatRequest request,
+                                  const kafka::SampledRecord& record) -> Result<FormatReply> {
+    const std::string_view bytes = request == FormatRequest::key ? record.key : *record.value;
     const auto id = static_cast<std::size_t>(static_cast<unsigned char>(bytes.at(4)));
     if (id > topic.schemas.size()) return error(ErrorCode::unreachable, "unknown schema");
-    return RegistryReply{request == RegistryRequest::value_schema ? topic.schemas[id - 1]
-                                                                  : std::string(bytes.substr(5))};
+    return FormatReply{request == FormatRequest::value_schema ? topic.schemas[id - 1]
+                                                              : std::string(bytes.substr(5))};
   };
-  auto project =
-      project_text(sample, language, topic.id_fields, topic.schemas.empty() ? RegistryCall() : registry);
+  const FormatCall connect = [](FormatRequest request, const kafka::SampledRecord&) -> Result<FormatReply> {
+    return FormatReply{request == FormatRequest::value_schema ? "{}" : R"({"unwrapped":7})"};
+  };
+  auto project = project_text(sample, language, topic.id_fields,
+                              {topic.schemas.empty() ? FormatCall() : registry, connect});
   if (!project) return "error: " + project.error().message;
   Placeholders& text = project.value().placeholders;
   return fmt::format("{}{}{}", text["@structs@"], text["@source@"],
@@ -136,6 +139,16 @@ TEST(ProjectText, KeyFormatsAreRecognized) {
   EXPECT_THAT(source(with_schema(9, "123")), HasSubstr("key_format = \"long\""));
   EXPECT_EQ(source(with_schema(9, "1")), "error: unknown schema");
   EXPECT_THAT(generated({{"{}"}, {with_schema(1, "1")}}), HasSubstr("keys are framed"));
+}
+
+TEST(ProjectText, OnlyEnvelopesOfKafkaConnectGetItsFormat) {
+  const std::string envelope = R"({"schema":{"type":"struct"},"payload":{}})";
+  EXPECT_THAT(generated({{envelope}, {envelope}}),
+              AllOf(HasSubstr("> unwrapped;"), HasSubstr("\nformat = \"connect\""),
+                    HasSubstr("key_format = \"connect\"")));
+  for (const char* other :
+       {R"({"schema":"public","payload":{}})", R"({"schema":{},"payload":{},"id":7})", R"({"schema":{}})"})
+    EXPECT_THAT(generated({{other}}), Not(HasSubstr("connect"))) << other;
 }
 
 TEST(ProjectText, TheFirstIdFieldThatIsSetIsTheId) {

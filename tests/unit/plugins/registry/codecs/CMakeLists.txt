@@ -1,7 +1,7 @@
 set(allocations ../../../sdk/allocations.cpp)
 set_source_files_properties(${allocations} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-shoal_test(registry_codecs_test LABEL unit COMPUTES SOURCES avro_test.cpp protobuf_test.cpp ${allocations}
-           LINKS registry_codecs)
+shoal_test(registry_codecs_test LABEL unit COMPUTES
+           SOURCES avro_test.cpp connect_test.cpp protobuf_test.cpp ${allocations} LINKS registry_codecs)
 
 if(NOT SHOAL_SANITIZER)
   add_executable(registry_converter converter.cpp)

@@ -85,7 +85,9 @@ TEST(Avro, ValuesHaveTheBytesOfTheSpecification) {
       {R"({"type":"bytes","logicalType":"big-decimal"})", R"("5e3")", "\x06\x02\x05\x05"},
       {R"({"type":"bytes","logicalType":"decimal","precision":1,"scale":2})", R"("YQ==")", "\2a"},
       {R"({"type":"long","logicalType":"timestamp-micros"})", R"("1969-12-31T23:59:59.999999Z")", "\x01"},
-      {R"({"type":"int","logicalType":"date"})", "-2147483648", "\xFF\xFF\xFF\xFF\x0F"},
+      {R"({"type":"int","logicalType":"date"})", R"("-5877641-06-23")", "\xFF\xFF\xFF\xFF\x0F"},
+      {R"({"type":"int","logicalType":"time-millis"})", R"("00:00:00.001")", "\x02"},
+      {R"({"type":"long","logicalType":"time-micros"})", R"("00:00:00.000001")", "\x02"},
       {R"({"type":"fixed","name":"U","size":16,"logicalType":"uuid"})",
        R"("30313233-3435-3637-3839-6a6b6c6d6eff")", "0123456789jklmn\xFF"},
       {R"({"type":"fixed","name":"D","size":12,"logicalType":"duration"})",
@@ -95,6 +97,35 @@ TEST(Avro, ValuesHaveTheBytesOfTheSpecification) {
     EXPECT_EQ(avro_field(type).write(R"({"f":)" + value + "}"), binary) << type;
   }
   EXPECT_EQ(avro(R"({"type":"array","items":"int"})").read("\x03\x04\x02\x04\x02\x06\0"s), "[1,2,3]");
+}
+
+TEST(Avro, DebeziumsTypesApplyToValuesButLeaveIdsAsTheyAre) {
+  const auto temporal = [](const std::string& type, const std::string& name) {
+    return R"({"type":")" + type + R"(","connect.name":"io.debezium.time.)" + name + "\"}";
+  };
+  // A type, its bytes, and their JSON in a value and in a key.
+  const std::string cases[][4] = {
+      {temporal("int", "Date"), "\x02", R"("1970-01-02")", "1"},
+      {temporal("long", "MicroTimestamp"), "\x02", R"("1970-01-01T00:00:00.000001")", "1"},
+      {temporal("long", "MicroDuration"), "\x01", R"("-PT0.000001S")", "-1"},
+      {temporal("string", "IsoDate"), "\0262026-03-04Z", R"("2026-03-04")", R"("2026-03-04Z")"},
+      {R"({"type":"int","logicalType":"time-millis"})", "\x02", R"("00:00:00.001")", "1"},
+      {R"({"type":"int","logicalType":"date"})", "\x02", R"("1970-01-02")", R"("1970-01-02")"},
+      {R"({"type":"int","logicalType":"date"})", "\xFE\xFF\xFF\xFF\x0F", R"("+5881580-07-11")", "2147483647"},
+      {R"({"type":"record","name":"V","connect.name":"io.debezium.data.VariableScaleDecimal","fields":[
+          {"name":"scale","type":"int"},{"name":"value","type":"bytes"}]})",
+       "\x04\x04\x07\xCF", R"("19.99")", R"({"scale":2,"value":"B88="})"}};
+  for (const auto& [type, binary, in_value, in_key] : cases) {
+    Conversions field = avro_field(type);
+    EXPECT_EQ(field.read(binary), R"({"f":)" + in_value + "}");
+    for (const std::string& text : {in_value, in_key})
+      EXPECT_EQ(field.write(R"({"f":)" + text + "}"), binary);
+    Buffer key;
+    field.schema->decode({.bytes = binary, .is_key = true}, field.workspace, key);
+    EXPECT_EQ(key.view(), R"({"f":)" + in_key + "}");
+  }
+  EXPECT_THAT(avro(temporal("int", "Time")).write(R"("noon")"), HasSubstr("a duration such as"));
+  EXPECT_THAT(avro(temporal("int", "Time")).write(R"("P25D")"), HasSubstr("out of the field's range"));
 }
 
 TEST(Avro, ALongNumberBecomesAnExactDecimal) {
@@ -204,6 +235,17 @@ TEST(Avro, ResultsEndAt16MiB) {
   EXPECT_EQ(bytes.read(largest, msgpack).size(), codecs::converted_bytes_max);
   EXPECT_THAT(bytes.read(largest + "a", msgpack), HasSubstr("16 MiB"));
   EXPECT_THAT(bytes.write(encode(msgpack, largest + "aaaaaa"), msgpack), HasSubstr("16 MiB"));
+}
+
+TEST(Avro, ASchemaWithItsReferencesAndAnEmitHaveLimitedValues) {
+  const std::string half = R"({"type":"int","doc":[)" + repeated("0,", 100'000) + "0]}";
+  EXPECT_EQ(avro(half).read("\x02"), "1");
+  EXPECT_THAT(result_or<SchemaError>([&] {
+                return avro(half, {{"other", half}}).read("\x02");
+              }),
+              HasSubstr("there are more than"));
+  EXPECT_THAT(avro(R"({"type":"array","items":"int"})").write("[" + repeated("0,", 1 << 20) + "0]"),
+              HasSubstr("more than 1048576 values"));
 }
 
 TEST(Avro, RecordsThatDoubleAtEachLevelAreBounded) {

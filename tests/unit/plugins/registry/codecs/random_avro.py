@@ -55,16 +55,18 @@ class Case:
 
     def primitive(self):
         rng = self.rng
-        name, traits, make = rng.choice([
-            ("null", set(), lambda: None),
-            ("boolean", set(), lambda: rng.random() < 0.5),
-            ("int", {"number"}, lambda: values.integer(rng, 32)),
-            ("long", {"number"}, lambda: values.integer(rng, 64)),
-            ("float", {"number", "text"}, lambda: values.Float32(values.real(rng, "f"))),
-            ("double", {"number", "text"}, lambda: values.real(rng, "d")),
-            ("string", {"text"}, lambda: values.text(rng)),
-            ("bytes", {"text"}, lambda: rng.randbytes(rng.randrange(80))),
-        ])
+        name, traits, make = rng.choice(
+            [
+                ("null", set(), lambda: None),
+                ("boolean", set(), lambda: rng.random() < 0.5),
+                ("int", {"number"}, lambda: values.integer(rng, 32)),
+                ("long", {"number"}, lambda: values.integer(rng, 64)),
+                ("float", {"number", "text"}, lambda: values.Float32(values.real(rng, "f"))),
+                ("double", {"number", "text"}, lambda: values.real(rng, "d")),
+                ("string", {"text"}, lambda: values.text(rng)),
+                ("bytes", {"text"}, lambda: rng.randbytes(rng.randrange(80))),
+            ]
+        )
         if name == "string" and rng.random() < 0.2:
             value = str(uuid.UUID(bytes=rng.randbytes(16)))
             return Type({"type": name, "logicalType": "uuid"}, traits, lambda _: twice(value))
@@ -102,9 +104,9 @@ class Case:
 
         def make(_):
             seconds, part = self.rng.randint(*values.SECONDS), self.rng.randrange(per_second)
-            if prefix == "time":
-                return twice(seconds % 86400 * per_second + part)
             text = values.iso_time(seconds, part * 10**9 // per_second)
+            if prefix == "time":
+                return seconds % 86400 * per_second + part, text[11:]
             if prefix == "date":
                 return datetime.date.fromisoformat(text[:10]), text[:10]
             return seconds * per_second + part, text + "Z" * (prefix == "timestamp")
