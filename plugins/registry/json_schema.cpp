@@ -16,6 +16,22 @@ namespace {
 
 using codecs::Node;
 
+void write_node(const Node& node, detail::ValueWriter& out) {
+  if (node.is_null()) return out.null();
+  if (node.kind == Node::Kind::boolean) return out.boolean(node.number != 0);
+  if (node.kind == Node::Kind::negative) return out.integer(static_cast<std::int64_t>(node.number));
+  if (node.kind == Node::Kind::natural) return out.natural(node.number);
+  if (node.kind == Node::Kind::real) return out.real(node.real);
+  if (node.is_text()) return out.text(node.text);
+  const bool is_object = node.kind == Node::Kind::object;
+  is_object ? out.begin_object(node.child_count) : out.begin_array(node.child_count);
+  for (const Node& child : node) {
+    if (is_object) out.entry(child.key);
+    write_node(child, out);
+  }
+  is_object ? out.end_object() : out.end_array();
+}
+
 // Returns the text without a byte order mark. An error names the top-level field.
 std::string_view checked_json(std::string_view text, std::string& field) {
   field.clear();
