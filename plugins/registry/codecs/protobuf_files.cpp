@@ -47,7 +47,26 @@ void check_tokens(const std::string& name, std::string_view text) {
   if (!tokens.error.text.empty()) throw SchemaError(name + ": " + tokens.error.text);
 }
 
-pb::FileDescriptorProto parse_proto(const std::string& name, std::string_view text) {
+using ProtoFields = pb::RepeatedPtrField<pb::FieldDescriptorProto>;
+
+void add_groups(const std::string& scope, const ProtoFields& fields, std::set<std::string>& implied) {
+  for (const pb::FieldDescriptorProto& field : fields) {
+    if (field.type() == pb::FieldDescriptorProto::TYPE_GROUP) implied.insert(scope + field.type_name());
+  }
+}
+
+// Only the parser sets `map_entry`. If the text has that option, it is still uninterpreted.
+void add_implied(const std::string& scope, const pb::DescriptorProto& type, std::set<std::string>& implied) {
+  const std::string name = scope + type.name();
+  if (type.options().map_entry()) implied.insert(name);
+  add_groups(name + '.', type.field(), implied);
+  add_groups(name + '.', type.extension(), implied);
+  for (const pb::DescriptorProto& nested : type.nested_type()) add_implied(name + '.', nested, implied);
+}
+
+// Adds the full names of the types that the text does not declare as messages to `implied`.
+pb::FileDescriptorProto parse_proto(const std::string& name, std::string_view text,
+                                    std::set<std::string>& implied) {
   pb::FileDescriptorProto file;
   if (std::string bytes; parse_base64(text.substr(0, text.find_last_not_of(" \r\n") + 1), bytes)) {
     if (!file.ParseFromString(bytes)) throw SchemaError(name + ": the base64 text is not a file descriptor");
@@ -62,6 +81,9 @@ pb::FileDescriptorProto parse_proto(const std::string& name, std::string_view te
     } else if (!parser.Parse(&tokens.tokenizer, &file)) {
       throw SchemaError(name + ": " + tokens.error.text);
     }
+    const std::string scope = file.package().empty() ? "" : file.package() + '.';
+    add_groups(scope, file.extension(), implied);
+    for (const pb::DescriptorProto& type : file.message_type()) add_implied(scope, type, implied);
   }
   if (file.syntax() == "editions")
     throw SchemaError(name + ": Protobuf editions are not supported; use the syntax proto2 or proto3");
@@ -116,10 +138,15 @@ ProtoFiles::ProtoFiles(std::string_view text, std::span<const SchemaReference> r
     : references_(references) {
   const pb::LogSilencer silencer;  // the library would write its warnings to stderr
   try {
-    root_ = link(parse_proto("the schema", text), 0);
+    root_ = link(parse_proto("the schema", text, implied_), 0);
   } catch (const pb::FatalException& error) {
     throw SchemaError(error.message());
   }
+}
+
+const pb::FileDescriptor& ProtoFiles::root() const {
+  const bool is_wrapper = root_->message_type_count() == 0 && root_->public_dependency_count() == 1;
+  return is_wrapper ? *root_->public_dependency(0) : *root_;
 }
 
 const pb::FileDescriptor* ProtoFiles::link(pb::FileDescriptorProto file, unsigned depth) {
@@ -148,9 +175,9 @@ void ProtoFiles::load(const std::string& name, unsigned depth) {
   if (well_known != nullptr) {
     well_known->CopyTo(&file);
   } else if (reference != references_.end()) {
-    file = parse_proto(name, reference->text);
+    file = parse_proto(name, reference->text, implied_);
   } else if (built_in != std::end(built_in_files)) {
-    file = parse_proto(name, "syntax = 'proto3';" + std::string(built_in->declarations));
+    file = parse_proto(name, "syntax = 'proto3';" + std::string(built_in->declarations), implied_);
     file.set_package(name.substr(0, name.rfind('/')));
     std::ranges::replace(*file.mutable_package(), '/', '.');
   } else {

@@ -22,7 +22,10 @@ class ProtoFiles {
   // Throws SchemaError.
   ProtoFiles(std::string_view text, std::span<const SchemaReference> references);
 
-  const pb::FileDescriptor& root() const { return *root_; }
+  // The file whose messages records have: the schema's own, unless that consists of one public import.
+  const pb::FileDescriptor& root() const;
+  // Whether the parser has added the type for a map or a group. Confluent's message indexes omit these.
+  bool is_implied(const pb::Descriptor& type) const { return implied_.contains(type.full_name()); }
   // Every file is linked as proto2, because libprotobuf 3.21 rejects names in proto3 that later versions
   // accept, such as `user_id` beside `userid`.
   bool is_proto3(const pb::FileDescriptor* file) const { return proto3_.contains(file); }
@@ -34,7 +37,8 @@ class ProtoFiles {
   std::span<const SchemaReference> references_;
   pb::DescriptorPool pool_;
   std::set<const pb::FileDescriptor*> proto3_;
-  std::string missing_;  // the names of imports that were replaced by empty files
+  std::set<std::string> implied_;  // full names
+  std::string missing_;            // the names of imports that were replaced by empty files
   const pb::FileDescriptor* root_;
 };
 

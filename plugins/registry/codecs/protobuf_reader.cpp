@@ -11,6 +11,11 @@
 namespace shoal::registry::codecs {
 namespace {
 
+// This bounds each of the workspace's stacks, and so their memory, to 72 MiB in total. An occurrence takes at
+// least two bytes of input, so only a value above 2 MiB can have too many.
+constexpr std::size_t open_fields_max = std::size_t{1} << 20;
+constexpr const char* too_many_fields = "a message has more than a million fields and unpacked elements";
+
 bool is_unsigned64(ProtoKind kind) { return kind == ProtoKind::uint64 || kind == ProtoKind::fixed64; }
 
 // Returns the value of an integer, an enum or a boolean. An unsigned 64-bit integer wraps around.
@@ -49,7 +54,9 @@ class ProtoReader {
   // that is set. Returns the position of the first one.
   std::size_t index(const ProtoMessage& type, Chain parts, WireCursor::Step& step) {
     const std::size_t base = chains_.size();
-    chains_.resize(base + type.fields.size() + type.oneof_count);
+    const std::size_t end = base + type.fields.size() + type.oneof_count;
+    if (end > open_fields_max) in_.fail(too_many_fields);
+    chains_.resize(end);
     for (std::uint32_t part = parts.first;; part = occurrences_[part].next) {
       in_.seek(occurrences_[part].bytes());
       index_part(type.fields, chains_.data() + base, step);
@@ -80,7 +87,7 @@ class ProtoReader {
         chosen = static_cast<std::uint32_t>(position + 1);
       }
       const auto added = static_cast<std::uint32_t>(occurrences_.size());
-      if (added == converted_bytes_max) in_.fail(too_large);
+      if (added == open_fields_max) in_.fail(too_many_fields);
       Occurrence& stored = occurrences_.emplace_back();
       stored.data = found.data;
       stored.value = found.value;
@@ -189,7 +196,10 @@ class ProtoReader {
   [[gnu::always_inline]] void scalar(const ProtoField& field, const Occurrence& found) {
     if (field.kind == ProtoKind::int32 || field.kind == ProtoKind::int64)
       return out_.integer(integer_of(field.kind, found.value));
-    if (field.kind == ProtoKind::string) return out_.text(found.bytes());
+    if (field.kind == ProtoKind::string) {
+      out_.require_capacity(found.value);
+      return out_.text(found.bytes());
+    }
     if (field.kind == ProtoKind::real64) return out_.real(std::bit_cast<double>(found.value));
     other_scalar(field, found);
   }
@@ -250,8 +260,8 @@ class ProtoReader {
     auto object = out_.begin_object();
     for (std::size_t i = first; i < entries_.size(); ++i) {
       if (i + 1 < entries_.size() && entries_[i + 1].key == entries_[i].key) continue;
-      out_.require_capacity();
       step.ordinal = ++object.count;
+      out_.require_capacity(entries_[i].key.second.size());
       out_.map_key(key_text(key_kind, entries_[i]));
       value(field.message->fields[1], entries_[i].value);
     }

@@ -48,7 +48,7 @@ class ProtoTableBuilder {
 
   void build() {
     for (int i = 0; i < files_.root().message_type_count(); ++i)
-      types_.top_level.push_back(message_for(*files_.root().message_type(i)));
+      add_indexed(*files_.root().message_type(i), types_.top_level);
     while (!pending_.empty()) {
       const pb::Descriptor& type = *pending_.back();
       pending_.pop_back();
@@ -63,6 +63,10 @@ class ProtoTableBuilder {
     const auto [place, is_new] = types_.messages.try_emplace(type.full_name());
     if (is_new) pending_.push_back(&type);
     return &place->second;
+  }
+
+  void add_indexed(const pb::Descriptor& type, std::vector<const ProtoMessage*>& messages) {
+    if (!files_.is_implied(type)) messages.push_back(message_for(type));
   }
 
   const ProtoEnum* enum_for(const pb::EnumDescriptor& type) {
@@ -83,8 +87,7 @@ class ProtoTableBuilder {
     std::ranges::sort(message.fields, {}, &ProtoField::number);
     for (std::uint32_t i = 0; i < message.fields.size(); ++i)
       message.index.emplace(message.fields[i].name.text, i);
-    for (int i = 0; i < type.nested_type_count(); ++i)
-      message.nested.push_back(message_for(*type.nested_type(i)));
+    for (int i = 0; i < type.nested_type_count(); ++i) add_indexed(*type.nested_type(i), message.nested);
   }
 
   ProtoField field_for(const pb::FieldDescriptor& source) {

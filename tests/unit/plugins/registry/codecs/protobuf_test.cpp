@@ -142,6 +142,34 @@ TEST(Protobuf, IndexesSelectTheMessage) {
   }
 }
 
+// The rule is that of toMessageIndexes in Confluent's ProtobufSchema.java.
+TEST(Protobuf, IndexesCountOnlyTheMessagesThatTheTextDeclares) {
+  Conversions schema = proto2(R"(package p; extend A { optional group Top = 9 {} }
+    message A { map<string, string> tags = 1; optional group G = 2 {} extensions 9, 10;
+      extend A { optional group Inner = 10 {} }
+      message Refund { map<int32, int32> m = 1; message Line {} }
+      message KEntry { option map_entry = true; optional string key = 1; optional int32 value = 2; }
+      message Payment {} })");
+  const std::pair<std::string, std::vector<int>> cases[] = {
+      {"p.A", {0}}, {"p.A.Refund", {0, 0}}, {"p.A.Refund.Line", {0, 0, 0}}, {"p.A.Payment", {0, 2}}};
+  for (const auto& [name, indexes] : cases) {
+    EXPECT_EQ(schema.schema->indexes_of(name), indexes) << name;
+    schema.indexes = indexes;
+    schema.read("");
+    EXPECT_EQ(schema.type_name, name);
+  }
+}
+
+TEST(Protobuf, ASchemaOfOnePublicImportHasTheImportedMessages) {
+  const std::vector<SchemaReference> references{
+      {"m.proto", "package p; message A {} message B { map<int32, int32> m = 1; message C {} }"}};
+  Conversions wrapper = proto2("import public 'm.proto';", references);
+  EXPECT_EQ(wrapper.schema->indexes_of("p.B.C"), (std::vector{1, 0}));
+  wrapper.indexes = {1};
+  EXPECT_EQ(wrapper.read(""), R"({"m":{}})");
+  EXPECT_FALSE(proto2("import public 'm.proto'; message Own {}", references).schema->indexes_of("p.A"));
+}
+
 TEST(Protobuf, InvalidValuesNameTheirField) {
   Conversions schema = proto3(R"(repeated M m = 1; oneof o { uint32 a = 2; Stage b = 3; }
     google.protobuf.Timestamp t = 4; map<int32, int32> k = 5;)");
@@ -168,6 +196,28 @@ TEST(Protobuf, ResultsEndAt32LevelsAnd16MiB) {
   EXPECT_THAT(list.read("\n\x3E" + list.write(deepest)), HasSubstr("32 levels"));
   Conversions wide = proto3("repeated M m = 1; int32 " + repeated("n", 10'000) + " = 2;");
   EXPECT_THAT(wide.read(repeated("\n\0"s, 2000)), HasSubstr("16 MiB"));
+}
+
+TEST(Protobuf, WellKnownTypesEndAt32LevelsToo) {
+  const auto field = [](char tag, const std::string& bytes) {
+    return std::string{tag, static_cast<char>(bytes.size() | 0x80), static_cast<char>(bytes.size() >> 7)} +
+           bytes;
+  };
+  std::string value;
+  for (int level = 0; level < 2'000; ++level) value = field('\x32', field('\n', value));
+  EXPECT_THAT(proto3("google.protobuf.Value v = 1;").read(field('\n', value)), HasSubstr("32 levels"));
+}
+
+TEST(Protobuf, ALargeValueIsRefusedBeforeItsMemoryIsAllocated) {
+  Conversions schema = proto3("int32 n = 1; string s = 2; map<string, int32> k = 3;");
+  EXPECT_EQ(schema.read(repeated("\x08\1", 1'000'000)), R"({"n":1,"s":"","k":{}})");
+  EXPECT_THAT(schema.read(repeated("\x08\1", 1'100'000)), HasSubstr("more than a million fields"));
+  EXPECT_LE(schema.workspace.occurrences.capacity(), 1U << 20);
+  const std::string text = "\x80\x80\x80\x10" + std::string(32 << 20, 'x');
+  for (const std::string& start : {"\x12"s, "\x1A\x85\x80\x80\x10\n"s}) {
+    EXPECT_THAT(schema.read(start + text), HasSubstr("16 MiB"));
+    EXPECT_LT(schema.out.size(), 100U);
+  }
 }
 
 TEST(Protobuf, InvalidSchemasAreRefused) {
