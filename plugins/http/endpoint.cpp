@@ -110,6 +110,14 @@ struct Download {
   std::size_t bytes = 0;
 };
 
+// libcurl sends a request again if a reused connection closes before the response, although the service may
+// have run it. This callback precedes each transmission, and refuses the second.
+int allow_one_transmission(void* count, char*, char*, int, int) noexcept {
+  return ++*static_cast<int*>(count) == 1 ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT;
+}
+
+enum class Repeats { harmless, forbidden };
+
 }  // namespace
 
 // libcurl counts its initializations, so two versions of the module can be loaded at once. It must stay
@@ -135,8 +143,14 @@ class Endpoint::Connection {
 
   // Returns the response's status, or 0 if none has arrived. `error()` is empty if the response is complete.
   std::uint32_t send(const EndpointSettings& endpoint, const HttpRequest& request, const HeaderList& headers,
-                     Download& download) {
+                     Repeats repeats, Download& download) {
     std::array<char, CURL_ERROR_SIZE> reason{};
+    int transmissions = 0;
+    if (repeats == Repeats::forbidden) {
+      set(CURLOPT_PREREQFUNCTION, &allow_one_transmission);
+      set(CURLOPT_PREREQDATA, &transmissions);
+      set(CURLOPT_MAXAGE_CONN, 1L);  // in seconds; the service may be about to close a longer idle connection
+    }
     set(CURLOPT_URL, (endpoint.url + request.path).c_str());
     set(CURLOPT_PATH_AS_IS, 1L);
     set(CURLOPT_PROXY, "");  // overrides the environment
@@ -165,6 +179,7 @@ class Endpoint::Connection {
     curl_easy_getinfo(handle_.get(), CURLINFO_RESPONSE_CODE, &status);
     curl_easy_reset(handle_.get());
     error_ = code == CURLE_OK ? "" : reason.front() != '\0' ? reason.data() : curl_easy_strerror(code);
+    if (transmissions > 1) error_ = "the connection was closed before the response; the request may have run";
     return static_cast<std::uint32_t>(status);
   }
   const std::string& error() const { return error_; }
@@ -246,7 +261,9 @@ Outcome Endpoint::call(const HttpRequest& request, std::optional<std::string_vie
 
   Download download;
   std::unique_ptr<Connection> connection = take_connection();
-  const std::uint32_t status = connection->send(settings_, request, headers, download);
+  const bool may_repeat = request_id || request.method == "GET" || request.method == "HEAD";
+  const std::uint32_t status = connection->send(
+      settings_, request, headers, may_repeat ? Repeats::harmless : Repeats::forbidden, download);
   std::string error = as_utf8(connection->error());
   {
     const std::lock_guard lock(mutex_);

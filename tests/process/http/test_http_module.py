@@ -69,11 +69,19 @@ class HttpModule(unittest.TestCase):
     def test_each_method_is_sent_on_one_connection_without_traces_of_the_last(self):
         self.service.clients.clear()
         for method in ("POST", "HEAD", "GET", "DELETE", "PATCH", "GET"):
-            reply = self.call(response=Response(200, b"body"), method=method)
+            key = None if method in ("GET", "HEAD") else method
+            reply = self.call(response=Response(200, b"body"), key=key, method=method)
             self.assertEqual("" if method == "HEAD" else "body", reply["body"])
             seen = self.service.requests[-1]
-            self.assertEqual((method, None), (seen.method, seen.headers["Idempotency-Key"]))
+            self.assertEqual((method, bool(key)), (seen.method, "Idempotency-Key" in seen.headers))
         self.assertEqual(1, len(self.service.clients))
+
+    def test_a_request_without_a_key_is_not_repeated_when_its_connection_closes(self):
+        for method in ("POST", "PATCH", "PUT", "DELETE"):
+            self.assertEqual(200, self.call(method=method)["status"])
+            count = len(self.service.requests)
+            self.assertRegex(self.call(response=DROP, method=method), "may have run|Empty reply")
+            self.assertEqual(count + 1, len(self.service.requests), method)
 
     def test_queued_requests_of_one_entity_all_run(self):
         type(self).response = Response(200)
