@@ -65,9 +65,9 @@ Result<void> TransactionClient::run(const ReadMarks& request, Outcome& outcome) 
 Result<void> TransactionClient::check_mark_topic(const ReadMarks& request) {
   if (!options_.creates_mark_topics) return success();
   const std::string& topic = request.place.topic;
-  // The topic becomes the type's journal if the host is switched to the Kafka log.
+  // The topic stays empty, and needs its settings only if it becomes the type's journal in the Kafka log.
   SHOAL_TRYV(topics_->create_topic(
-      {topic, request.shard_count, options_.replication_factor, journal::new_topic_settings()},
+      {topic, request.shard_count, options_.replication_factor, {}, journal::new_topic_settings()},
       request_timeout));
   SHOAL_TRY(partitions, topics_->partition_count(topic, request_timeout));
   if (partitions >= request.shard_count) return success();

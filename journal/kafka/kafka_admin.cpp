@@ -142,8 +142,7 @@ Result<FoundTopic> KafkaAdmin::State::find(const std::string& topic, const Kafka
 
 Result<FoundTopic> KafkaAdmin::State::make(const std::string& topic, const TopicRequest& request,
                                            const KafkaDeadline& deadline) const {
-  NewKafkaTopic wanted{topic, request.shards, request.replication_factor, new_topic_settings()};
-  if (wanted.replicas == 1) wanted.optional_settings.emplace(flush_setting, "1");
+  const NewKafkaTopic wanted = new_journal_topic(topic, request.shards, request.replication_factor);
   const auto created = create_topic(producer.get(), wanted, deadline);
   while (created) {
     SHOAL_TRY(found, find(topic, deadline));
@@ -154,6 +153,10 @@ Result<FoundTopic> KafkaAdmin::State::make(const std::string& topic, const Topic
   if (code == RD_KAFKA_RESP_ERR__INVALID_ARG)
     return error(ErrorCode::refused, "the journal topic {}: {}", topic, detail);
   Error refusal = failure(code, fmt::format("topic {} cannot be created", topic), detail.c_str(), "Create");
+  if (code == RD_KAFKA_RESP_ERR_POLICY_VIOLATION || code == RD_KAFKA_RESP_ERR_INVALID_CONFIG) {
+    refusal.code = ErrorCode::refused;
+    refusal.message += ": have the brokers' policy changed";
+  }
   if (refusal.code != ErrorCode::refused) return refusal;
   refusal.message += fmt::format(", or have the topic created with {} partitions", request.shards);
   for (const auto& [name, value] : new_topic_settings())
@@ -176,7 +179,9 @@ Result<KafkaTopicSettings> KafkaAdmin::State::prepare_settings(const std::string
                                                                const KafkaDeadline& deadline) const {
   SHOAL_TRY(described, settings(topic, deadline));
   SHOAL_TRYV(check_topic_settings(topic, described.all));
-  if (found.replicas != 1 || !described.own.emplace(flush_setting, "1").second) return described.all;
+  if (found.replicas != 1 || !described.all.contains(flush_setting) ||
+      !described.own.emplace(flush_setting, "1").second)
+    return described.all;
   const auto altered = alter_topic(producer.get(), topic, described.own, deadline);
   if (altered) described.all[flush_setting] = "1";
   if (!altered && is_without_answer(altered.error().code))

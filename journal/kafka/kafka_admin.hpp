@@ -17,6 +17,7 @@
 #include "journal/kafka/kafka_catalog.hpp"
 #include "journal/kafka/kafka_options.hpp"
 #include "journal/kafka/kafka_topic.hpp"
+#include "journal/kafka/topic_replicas.hpp"
 #include "journal/writer.hpp"
 #include "shoal/base/result.hpp"
 
@@ -29,19 +30,22 @@ using KafkaTopicSettings = std::map<std::string, std::string>;
 KafkaTopicSettings journal_topic_settings();
 // The settings that a journal topic is created with: those above, and limits on its segments.
 KafkaTopicSettings new_topic_settings();
+// The request for a journal topic. The settings that a service may manage itself are optional.
+NewKafkaTopic new_journal_topic(std::string name, std::uint32_t partitions, std::uint32_t replicas);
 
 // With 1, a broker syncs each write before it acknowledges it. Only that lets a single replica survive a
 // power failure.
 inline constexpr const char* flush_setting = "flush.messages";
 
-// Returns the settings that are wrong, each with its required value.
+// Returns the settings that are wrong, each with its required value. A broker must report its retention and
+// its cleanup policy. It does not have the other settings unless it reports them.
 KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings);
 
 // Fails with `refused` if a setting would make Kafka delete needed records. The message names the topic, the
 // setting and the fix.
 Result<void> check_topic_settings(const std::string& topic, const KafkaTopicSettings& settings);
 
-// Returns warnings about risky settings: too few replicas, or large segments.
+// Returns warnings about risky settings: too few replicas, large segments, or tiered storage.
 std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicSettings& settings,
                                      std::uint32_t replicas);
 

@@ -18,6 +18,27 @@ std::uint32_t known_broker_count(const KafkaLayout& layout) {
   return static_cast<std::uint32_t>(known.size());
 }
 
+using TopicSettings = std::map<std::string, std::string>;
+
+struct TopicOffer {
+  TopicSettings optional;
+  bool has_in_sync = false;
+  bool has_replicas = true;
+};
+
+// A refusal need not name its cause, so the optional settings are omitted one at a time, and then together.
+std::vector<TopicOffer> offers_of(const NewKafkaTopic& wanted) {
+  std::vector<TopicSettings> subsets{wanted.optional_settings};
+  for (const auto& [name, value] : wanted.optional_settings)
+    subsets.emplace_back(wanted.optional_settings).erase(name);
+  subsets.emplace_back();
+  std::vector<TopicOffer> offers;
+  for (const TopicSettings& subset : subsets) offers.insert(offers.end(), {{subset, true}, {subset, false}});
+  if (wanted.replicas > 0) return offers;
+  for (const TopicSettings& subset : subsets) offers.push_back({subset, false, false});
+  return offers;
+}
+
 }  // namespace
 
 // The first attempt ignores how many brokers are running, because a KRaft controller also places replicas on
@@ -29,24 +50,17 @@ void negotiate_topic(const NewKafkaTopic& wanted, const KafkaLayout& layout, Bro
   const std::uint32_t replicas_min =
       is_chosen ? replicas
                 : std::max({1U, defaults.replicas, std::min(replicas_default, known_broker_count(layout))});
-  struct Offer {
-    bool has_optional = false;
-    bool has_in_sync = false;
-    bool has_replicas = true;
-  };
-  NewKafkaTopic refused;
-  for (const Offer offer : {Offer{true, true}, Offer{true, false}, Offer{false, true}, Offer{false, false},
-                            Offer{true, false, is_chosen}, Offer{false, false, is_chosen}}) {
+  std::set<std::pair<std::uint32_t, TopicSettings>> refused;
+  for (const TopicOffer& offer : offers_of(wanted)) {
     for (;; --replicas) {
       NewKafkaTopic topic{wanted.name, wanted.partitions, offer.has_replicas ? replicas : 0, wanted.settings};
-      if (offer.has_optional)
-        topic.settings.insert(wanted.optional_settings.begin(), wanted.optional_settings.end());
+      topic.settings.insert(offer.optional.begin(), offer.optional.end());
       if (offer.has_in_sync && replicas >= replicas_default && defaults.in_sync < in_sync_default)
         topic.settings.emplace(in_sync_setting, std::to_string(in_sync_default));
-      if (topic.replicas == refused.replicas && topic.settings == refused.settings) break;
+      if (refused.contains({topic.replicas, topic.settings})) break;
       const CreationVerdict verdict = attempt(topic);
       if (verdict == CreationVerdict::refused_by_policy) {
-        refused = std::move(topic);
+        refused.emplace(topic.replicas, std::move(topic.settings));
         break;
       }
       if (verdict == CreationVerdict::final || topic.replicas <= replicas_min) return;

@@ -16,9 +16,9 @@ TEST(KafkaAdminRulesTest, WhatATopicIsMadeWithHolds) {
   EXPECT_TRUE(check_topic_settings("t", journal_topic_settings()));
 }
 
-TEST(KafkaAdminRulesTest, EachSettingThatIsWrongOrUnknownIsNamed) {
+TEST(KafkaAdminRulesTest, EachSettingThatIsWrongIsNamed) {
   for (const auto& [name, value] : journal_topic_settings()) {
-    for (const char* wrong : {"", "compact", "60000", "compact,delete", "true"}) {
+    for (const char* wrong : {"compact", "60000", "compact,delete", "true"}) {
       KafkaTopicSettings settings = journal_topic_settings();
       settings[name] = wrong;
       const auto checked = check_topic_settings("flights", settings);
@@ -29,6 +29,26 @@ TEST(KafkaAdminRulesTest, EachSettingThatIsWrongOrUnknownIsNamed) {
     }
   }
   EXPECT_FALSE(check_topic_settings("t", {}));
+}
+
+TEST(KafkaAdminRulesTest, OnlyRetentionAndTheCleanupPolicyMustBeReported) {
+  const KafkaTopicSettings reported{
+      {"cleanup.policy", "delete"}, {"retention.ms", "-1"}, {"retention.bytes", "-1"}};
+  EXPECT_TRUE(check_topic_settings("t", reported));
+  EXPECT_THAT(warnings_of("t", reported, 2), IsEmpty());
+  EXPECT_THAT(warnings_of("t", reported, 1), ElementsAre(testing::Not(HasSubstr(flush_setting))));
+  for (const auto& [name, value] : reported) {
+    KafkaTopicSettings settings = reported;
+    settings.erase(name);
+    EXPECT_THAT(check_topic_settings("t", settings).error().message, HasSubstr("do not report " + name));
+  }
+}
+
+TEST(KafkaAdminRulesTest, SegmentsThatAreOnlyInTieredStorageAreAWarning) {
+  KafkaTopicSettings settings{{"remote.storage.enable", "true"}, {"local.retention.ms", "1000"}};
+  EXPECT_THAT(warnings_of("t", settings, 3), ElementsAre(HasSubstr("tiered storage")));
+  settings["local.retention.ms"] = "-2";
+  EXPECT_THAT(warnings_of("t", settings, 3), IsEmpty());
 }
 
 TEST(KafkaAdminRulesTest, AMessageMayBeLonger) {

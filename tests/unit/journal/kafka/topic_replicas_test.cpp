@@ -83,6 +83,15 @@ TEST_F(TopicReplicasTest, OnlyWhatAServiceRefusesIsGivenUp) {
   EXPECT_FALSE(create());
 }
 
+TEST_F(TopicReplicasTest, OneRefusedSettingDoesNotCostTheOthers) {
+  wanted_.optional_settings = {{"a", "1"}, {"b", "1"}, {"c", "1"}};
+  accepts_ = [](const NewKafkaTopic& topic) { return !topic.settings.contains("b"); };
+  EXPECT_THAT(create().value().settings,
+              ElementsAre(Pair("a", "1"), Pair("c", "1"), Pair(in_sync_setting, "2")));
+  accepts_ = [](const NewKafkaTopic& topic) { return topic.settings.size() < 2; };
+  EXPECT_THAT(create().value().settings, ElementsAre(Pair(in_sync_setting, "2")));
+}
+
 TEST_F(TopicReplicasTest, RaisingTheMinimumStopsNoWritesAndOverridesNoChoice) {
   EXPECT_TRUE(allows_in_sync_default({{0, {1, 2, 3}, 2}}));
   EXPECT_FALSE(allows_in_sync_default({{0, {1, 2, 3}, 3}, {1, {1, 2, 3}, 1}}));
