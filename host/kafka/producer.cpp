@@ -117,13 +117,13 @@ class ProducerTopic {
       : name_(std::move(name)), options_(options) {}
 
   // Creates librdkafka's handle on the first call. [any-thread]
-  rd_kafka_topic_t* handle(rd_kafka_t* client) {
+  rd_kafka_topic_t* handle(rd_kafka_t* client, const config::Kafka& kafka) {
     if (rd_kafka_topic_t* known = borrowed_.load(std::memory_order_acquire)) [[likely]]
       return known;
     const std::lock_guard lock(mutex_);
     if (!handle_) {
       TopicConfHandle conf;
-      if (options_.always_compresses) conf = compressing(client);
+      if (options_.always_compresses && !chooses_codec(kafka)) conf = compressing(client);
       handle_.reset(rd_kafka_topic_new(client, name_.c_str(), conf.release()));
       SHOAL_ASSERT(handle_);  // librdkafka fails only for an invalid name
       borrowed_.store(handle_.get(), std::memory_order_release);
@@ -277,7 +277,7 @@ Result<SinkTopic> Producer::resolve(const std::string& topic, TopicOptions optio
   SHOAL_TRYV(check_topic_name(topic));
   const std::lock_guard lock(state_->topics_mutex);
   ProducerTopic& known = state_->topics.try_emplace(topic, topic, options).first->second;
-  if (!options.is_lazy) known.handle(state_->client.get());
+  if (!options.is_lazy) known.handle(state_->client.get(), state_->kafka);
   return SinkTopic{&known};
 }
 
@@ -286,7 +286,8 @@ SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, sh
                           std::int64_t timestamp_ms) {
   SHOAL_ASSERT(lane.value < state_->options.lane_count && tag <= delivery_tag_max &&
                topic.handle_ != nullptr);
-  rd_kafka_topic_t* handle = static_cast<ProducerTopic*>(topic.handle_)->handle(state_->client.get());
+  rd_kafka_topic_t* handle =
+      static_cast<ProducerTopic*>(topic.handle_)->handle(state_->client.get(), state_->kafka);
   const Outgoing record{
       handle, RD_KAFKA_PARTITION_UA, key, value, std::max<std::int64_t>(timestamp_ms, 0), pack(lane, tag)};
   const auto code = produce(state_->client.get(), record, copy_headers(headers));

@@ -85,14 +85,15 @@ const char* reason_of(rd_kafka_resp_err_t code) {
          "max.message.bytes; raise that, or for small records set batch.size in [kafka.client] below it";
 }
 
-// A compression codec in `[kafka.client]` takes precedence. The default is gzip, because all clients can read
-// it without extra packages and level 1 is cheap. A librdkafka built without gzip sends records uncompressed.
+bool chooses_codec(const config::Kafka& kafka) {
+  return kafka.client.contains("compression.codec") || kafka.client.contains("compression.type");
+}
+
+// All clients can read gzip without extra packages, and level 1 is cheap. A librdkafka built without gzip
+// sends records uncompressed.
 TopicConfHandle compressing(rd_kafka_t* client) {
   TopicConfHandle conf(rd_kafka_default_topic_conf_dup(client));
   char text[512] = "";
-  std::size_t size = sizeof(text);
-  static_cast<void>(rd_kafka_conf_get(rd_kafka_conf(client), "compression.codec", text, &size));
-  if (std::string_view(text) != "none") return conf;
   static_cast<void>(rd_kafka_topic_conf_set(conf.get(), "compression.codec", "gzip", text, sizeof(text)));
   static_cast<void>(rd_kafka_topic_conf_set(conf.get(), "compression.level", "1", text, sizeof(text)));
   return conf;

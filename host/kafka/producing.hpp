@@ -14,7 +14,9 @@
 namespace shoal::kafka {
 
 std::vector<Setting> shared_producer_defaults(const std::string& client_id);
-// Returns the configuration of a topic whose records are always compressed.
+// Whether `[kafka.client]` chooses a compression codec, which may be "none".
+bool chooses_codec(const config::Kafka& kafka);
+// Returns the configuration of a topic whose records are compressed although no codec is chosen.
 TopicConfHandle compressing(rd_kafka_t* client);
 
 struct Outgoing {

@@ -69,6 +69,7 @@ Result<void> fit_to_timeout(rd_kafka_conf_t* conf, std::chrono::milliseconds tim
 struct TransactionalProducer::State {
   Options options;
   journal::KafkaConnections connections;
+  bool has_chosen_codec;
   std::chrono::milliseconds timeout = transaction_timeout;        // for all calls of one transaction
   journal::KafkaDeadline deadline{std::chrono::milliseconds{0}};  // of the open transaction
   std::atomic<bool> has_connection_failed = false;                // set by librdkafka's threads
@@ -83,7 +84,9 @@ struct TransactionalProducer::State {
   std::vector<TopicHandle> topics;  // null until the topic is checked
 
   State(Options given, const config::Kafka& kafka)
-      : options(std::move(given)), connections(kafka.bootstrap_servers) {}
+      : options(std::move(given)),
+        connections(kafka.bootstrap_servers),
+        has_chosen_codec(chooses_codec(kafka)) {}
 
   static void on_report(rd_kafka_t*, const rd_kafka_message_t* message, void* opaque) {
     State& state = *static_cast<State*>(opaque);
@@ -218,7 +221,7 @@ Result<void> TransactionalProducer::check_topic(std::size_t index, const Topic& 
   if (state_->topics[index]) return success();
   rd_kafka_t* client = state_->client.get();
   TopicConfHandle conf;
-  if (topic.always_compresses) conf = compressing(client);
+  if (topic.always_compresses && !state_->has_chosen_codec) conf = compressing(client);
   TopicHandle handle(rd_kafka_topic_new(client, topic.name.c_str(), conf.release()));
   const auto metadata = journal::fetch_metadata(client, journal::MetadataScope::one_topic, topic.name,
                                                 journal::KafkaDeadline(metadata_timeout));

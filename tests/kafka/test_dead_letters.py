@@ -12,9 +12,11 @@ import requirements
 import shoal_host
 import topics
 from host_case import HostCase, records
+from record_batch import GZIP
 from shoal_host import Host
 
 WEEK_MS = 7 * 24 * 3600 * 1000
+CODEC_BYTE = 22  # of a batch
 
 
 def noise(size):
@@ -75,6 +77,19 @@ class DeadLetters(HostCase):
         self.assertTrue(cut.value and value.startswith(cut.value), len(cut.value))
         self.assertRegex(cut.headers["shoal-cut"], rb"^the first \d+ of 20000 bytes: .*max.message.bytes")
         self.assertEqual({b"fail"}, {letters[offset].value for offset in range(2, 42)})
+
+    def test_are_compressed_unless_the_client_says_none(self):
+        """The Standard tier of Azure Event Hubs refuses compressed batches."""
+        for topic, client, codec in (
+            ("packed", {}, GZIP),
+            ("plain", {"compression.codec": "none"}, 0),
+            ("aliased", {"compression.type": "none"}, 0),
+        ):
+            topics.create(self.bootstrap, {topic: 1, f"{topic}.dead-letters": 1})
+            self.produce(topic, [(None, b"x" * 20_000)])
+            self.make_host(topic, kafka_client=client).start_ready().wait_finished(1)
+            (segment,) = (self.broker.folder / "data" / f"{topic}.dead-letters-0").glob("*.log")
+            self.assertEqual(codec, segment.read_bytes()[CODEC_BYTE], topic)
 
     def test_that_nobody_takes_wait_until_somebody_does(self):
         """Where a topic takes no letter at all the host says so, goes on, and sends them later by itself."""
