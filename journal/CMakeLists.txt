@@ -17,14 +17,14 @@ target_link_libraries(shoal_journal PRIVATE PkgConfig::ISAL)
 # An object of its own, which tests/compat replaces.
 set_source_files_properties(record_codec.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# The Kafka log's clients. Only first_messages, kafka_config, kafka_connections, kafka_credentials,
-# kafka_handles, kafka_requests and partition_scans expose librdkafka's headers.
+# The Kafka log's clients. Only fetch_wait, first_messages, kafka_config, kafka_connections,
+# kafka_credentials, kafka_handles, kafka_requests and partition_scans expose librdkafka's headers.
 find_package(OpenSSL 3 REQUIRED)
 shoal_library(shoal_journal_kafka
   SOURCES kafka/fetch_queue.cpp kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
           kafka/kafka_config.cpp kafka/kafka_connections.cpp kafka/kafka_credentials.cpp
           kafka/kafka_handles.cpp kafka/kafka_requests.cpp kafka/kafka_topic_monitor.cpp
-          kafka/partition_scans.cpp
+          kafka/partition_scans.cpp kafka/fetch_wait.cpp
   LINKS shoal_journal shoal_rdkafka)
 target_link_libraries(shoal_journal_kafka PRIVATE OpenSSL::SSL)
 

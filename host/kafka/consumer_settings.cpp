@@ -6,6 +6,7 @@
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/read_ahead.hpp"
 #include "journal/kafka/fetch_queue.hpp"
+#include "journal/kafka/fetch_wait.hpp"
 
 namespace shoal::kafka {
 
@@ -71,15 +72,15 @@ void PacedFetches::taken(PartitionSlot slot, std::span<const shoal_record> recor
   update();
 }
 
-// librdkafka has no function for this, but reads the two integers from the client's configuration for each
-// request. The test kafka.pacing counts the fetches, and so fails if a later version copies them.
+// librdkafka reads the minimum size for each request, as it does the wait.
 void PacedFetches::update() {
   if (!pacer_) return;
-  const FetchWait wait = pacer_->wait(std::chrono::steady_clock::now());
+  const FetchWait wait =
+      is_stalled_ ? FetchWait{journal::fetch_wait_long} : pacer_->wait(std::chrono::steady_clock::now());
   if (std::exchange(wait_, wait) == wait) return;
+  journal::set_fetch_wait(client_, wait.time);
   auto* const conf = const_cast<rd_kafka_conf_t*>(rd_kafka_conf(client_));
   char why[128];
-  rd_kafka_conf_set(conf, fetch_wait_key, std::to_string(wait.time.count()).c_str(), why, sizeof(why));
   rd_kafka_conf_set(conf, fetch_bytes_key, std::to_string(wait.bytes_min).c_str(), why, sizeof(why));
 }
 

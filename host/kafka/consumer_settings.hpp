@@ -23,6 +23,8 @@ class PacedFetches {
   void start(rd_kafka_t* client, const config::Kafka& kafka, const LaneConsumer::Options& options);
   void assigned();
   void taken(PartitionSlot slot, std::span<const shoal_record> records);
+  // While a partition is stalled, fetches get the long wait of journal/kafka/fetch_wait.hpp.
+  void set_stalled(bool is_stalled) { is_stalled_ = is_stalled; }
   // Applies the wait for the present time. Call it periodically.
   void update();
 
@@ -30,6 +32,7 @@ class PacedFetches {
   rd_kafka_t* client_ = nullptr;
   std::optional<FetchPacer> pacer_;
   FetchWait wait_;
+  bool is_stalled_ = false;
 };
 
 }  // namespace shoal::kafka

@@ -17,6 +17,7 @@
 #include "host/kafka/partition_event.hpp"
 #include "host/kafka/prefetch_limiter.hpp"
 #include "host/kafka/read_ahead.hpp"
+#include "journal/kafka/fetch_wait.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -51,6 +52,7 @@ struct LaneConsumer::State {
     std::optional<Offset> end;  // the partition's end, as last seen since fetching started
     std::int32_t avoided = -1;  // the broker that had answered last before `leader_until` was set
     std::optional<Clock::time_point> leader_until;  // while it is set, `leaders` fetches the partition
+    journal::FetchStall stall;
   };
 
   // What a slot knew when it was vacated. It carries over if the lane assigns the partition again before its
@@ -79,6 +81,7 @@ struct LaneConsumer::State {
   LaneCommits commits;
   PrefetchLimiter limiter;
   PacedFetches fetches;
+  Clock::time_point stall_check_due;
   std::optional<PartitionSlot> taking;  // being polled; errors without a record belong to it
   std::uint64_t uses = 0;
   int wake_fd = -1;
@@ -216,6 +219,7 @@ struct LaneConsumer::State {
         start.offset.value > 0 && start.offset <= vacated->reached.offset)
       free_slot->ahead.epochs() = vacated->epochs;
     free_slot->leader_until.reset();
+    free_slot->stall = {};
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
     limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
     return index;
@@ -566,6 +570,24 @@ Result<void> LaneConsumer::commit_now(std::span<const CommitPosition> positions,
   return success();
 }
 
+void LaneConsumer::check_stalls() {
+  using enum journal::FetchStall::State;
+  const auto now = Clock::now();
+  if (now < state_->stall_check_due) return;
+  state_->stall_check_due = now + journal::fetch_stall_time / 2;
+  bool is_stalled = false;
+  for (PartitionSlot index{0}; index.value < state_->slots.size(); ++index.value) {
+    State::Slot& slot = state_->slots[index.value];
+    if (!slot.queue || slot.halted || is_suspended(index)) continue;
+    const bool is_behind = slot.end < slot.next && high_watermark(index) > slot.next.value;
+    const auto state = !is_behind                                       ? at_end
+                       : slot.ahead.message_count(slot.queue.get()) > 0 ? supplied
+                                                                        : starved;
+    if (slot.stall.check(state, slot.next, now)) is_stalled = true;
+  }
+  state_->fetches.set_stalled(is_stalled);
+}
+
 void LaneConsumer::poll(std::vector<ConsumerEvent>& events) {
   state_->serve(state_->client, std::chrono::milliseconds(0));
   if (state_->leaders.handle) {
@@ -576,6 +598,7 @@ void LaneConsumer::poll(std::vector<ConsumerEvent>& events) {
         state_->switch_client(index, std::nullopt);
     }
   }
+  check_stalls();
   state_->fetches.update();
   state_->vacated.reset();
   for (const ConsumerEvent& event : state_->events) {

@@ -70,6 +70,8 @@ class LaneConsumer final : public PartitionReader {
  private:
   struct State;
   explicit LaneConsumer(std::unique_ptr<State> state);
+  void check_stalls();
+
   std::unique_ptr<State> state_;
 };
 

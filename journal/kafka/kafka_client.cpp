@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "journal/kafka/fetch_wait.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -50,6 +51,8 @@ struct KafkaClient::State {
     KafkaQueueHandle queue;
     std::deque<KafkaMessageHandle> taken;  // fetched but not yet delivered
     std::optional<Offset> next;            // empty: the start of the log
+    Offset end{0};                         // the end of the log, as last reported
+    FetchStall stall;
     bool is_held = false;
     std::uint64_t use = 0;  // distinguishes fetches of the same partition
   };
@@ -80,6 +83,7 @@ struct KafkaClient::State {
   bool serve_producer(std::size_t index, KafkaEvents& events);
   void report(const rd_kafka_message_t& message, KafkaEvents& events);
   void check_clock(KafkaEvents& events);
+  void check_stalls();
   void request_deletions();
   bool serve_answers();
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
@@ -223,6 +227,7 @@ void KafkaClient::State::report(const rd_kafka_message_t& message, KafkaEvents& 
 // Called once a second, when librdkafka reports its statistics.
 void KafkaClient::State::check_clock(KafkaEvents& events) {
   connections.take_all(consumer_errors.get());
+  check_stalls();
   if (under_way == 0 || std::chrono::steady_clock::now() - waits_since < away_after) return;
   const std::string failure = connections.failure();
   events.broker_away(fmt::format("the journal is blocked: no broker at {} acknowledges its writes{}{}",
@@ -345,6 +350,22 @@ void KafkaClient::resume(KafkaPlace place) {
   state_->signal_more();
 }
 
+void KafkaClient::State::check_stalls() {
+  using enum FetchStall::State;
+  const auto now = std::chrono::steady_clock::now();
+  auto wait = fetch_wait_short;
+  for (const KafkaPlace place : fetching) {
+    Place& at = places[place.value];
+    std::int64_t start = RD_KAFKA_OFFSET_INVALID;
+    std::int64_t end = RD_KAFKA_OFFSET_INVALID;
+    rd_kafka_get_watermark_offsets(consumer.get(), at.topic.c_str(), at.partition, &start, &end);
+    const Offset position = std::max(at.fetch->next.value_or(Offset(start)), at.fetch->end);
+    const auto state = position.value >= end ? at_end : at.fetch->is_held ? supplied : starved;
+    if (at.fetch->stall.check(state, position, now)) wait = fetch_wait_long;
+  }
+  if (wait != fetch_wait_of(consumer.get())) set_fetch_wait(consumer.get(), wait);
+}
+
 void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events) {
   if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
     return events.fetched(place, Offset(message.offset),
@@ -396,6 +417,7 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
     const KafkaMessageHandle message = std::move(fetch->taken.front());
     fetch->taken.pop_front();
     if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) fetch->next = Offset(message->offset + 1);
+    if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) fetch->end = Offset(message->offset);
     hand_on(place, *message, events);
   }
   return came;

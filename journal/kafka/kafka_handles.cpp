@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "journal/kafka/fetch_queue.hpp"
+#include "journal/kafka/fetch_wait.hpp"
 #include "journal/kafka/kafka_config.hpp"
 #include "journal/kafka/kafka_credentials.hpp"
 
@@ -51,7 +52,8 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options) {
   const auto queue = fetch_queue_settings(options.fetch_queue_bytes, FetchedRecords::journal);
   KafkaKeys fixed(queue.begin(), queue.end());
-  fixed.insert(fixed.end(), {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
+  // The wait is the delay in detecting the end of a partition.
+  fixed.insert(fixed.end(), {{"fetch.wait.max.ms", std::to_string(fetch_wait_short.count())},
                              {"enable.auto.commit", "false"},
                              {"enable.partition.eof", "true"},
                              {"auto.offset.reset", "earliest"},  // the log detects the jump in offsets

@@ -6,6 +6,7 @@
 // One thread uses the object. The consumer must outlive it, must report the ends of partitions, and must not
 // fetch these partitions for anyone else meanwhile.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -49,10 +50,13 @@ class PartitionScans {
     std::size_t index = 0;
   };
 
+  KafkaMessageHandle take(const KafkaDeadline& deadline);
+
   rd_kafka_t* consumer_;
   KafkaQueueHandle queue_;
   std::map<std::pair<std::string, std::int32_t>, Scan> open_;
   std::size_t started_ = 0;
+  std::optional<std::chrono::milliseconds> former_wait_;  // set once a stall has lengthened the fetch wait
 };
 
 }  // namespace shoal::journal

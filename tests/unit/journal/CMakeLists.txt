@@ -16,7 +16,7 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
            LINKS shoal_journal_sim rapidcheck)
 
 shoal_test(unit_journal_kafka LABEL unit
-           SOURCES kafka/kafka_connections_test.cpp kafka/repeated_failures_test.cpp
+           SOURCES kafka/fetch_wait_test.cpp kafka/kafka_connections_test.cpp kafka/repeated_failures_test.cpp
            LINKS shoal_journal_kafka shoal_rdkafka)
 
 shoal_test(unit_state_store LABEL unit
