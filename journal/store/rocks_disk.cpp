@@ -3,7 +3,6 @@
 #define XXH_INLINE_ALL 1
 #include <xxhash.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -19,9 +18,13 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using rocksdb::Slice;
 
-// See https://github.com/facebook/rocksdb/pull/11782.
-constexpr bool hides_first_block_errors = ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR < 806;
-thread_local rocksdb::Status first_block_error;
+thread_local rocksdb::Status read_error;
+
+// See https://github.com/facebook/rocksdb/pull/11782 and 11786.
+#define SHOAL_ROCKSDB_HIDES_READ_ERRORS \
+  (ROCKSDB_MAJOR * 10'000 + ROCKSDB_MINOR * 100 + ROCKSDB_PATCH < 80'603)
+#if SHOAL_ROCKSDB_HIDES_READ_ERRORS
+thread_local bool is_opening_table = false;
 
 // A block ends with its compression type and a checksum, as in RocksDB's table/format.cc for kXXH3.
 bool is_intact(const Slice& block) {
@@ -34,16 +37,7 @@ bool is_intact(const Slice& block) {
          load<std::uint32_t>(block.data() + size + 1);
 }
 
-// A read is of one block, except when a file is opened: the read of its index is then aligned, and so begins
-// at offset 0 if the preceding blocks are smaller than the alignment.
-bool begins_with_intact_block(const Slice& read, std::size_t alignment) {
-  if (is_intact(read)) return true;
-  for (std::size_t size = 0; size < std::min(read.size(), alignment); ++size) {
-    if (is_intact({read.data(), size})) return true;
-  }
-  return false;
-}
-
+// Once a table is open, each read is of one block.
 class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
  public:
   using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
@@ -51,12 +45,43 @@ class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
   IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& options, Slice* result,
                 char* scratch, IODebugContext* context) const override {
     IOStatus status = target()->Read(offset, bytes, options, result, scratch, context);
-    if (offset == 0 && !status.ok()) first_block_error = status;
-    if (offset == 0 && status.ok() && !begins_with_intact_block(*result, GetRequiredBufferAlignment()))
-      first_block_error = rocksdb::Status::Corruption("block checksum mismatch");
+    if (is_opening_table) return status;
+    if (!status.ok()) read_error = status;
+    if (status.ok() && !is_intact(*result))
+      read_error = rocksdb::Status::Corruption("block checksum mismatch");
     return status;
   }
 };
+
+class WatchedTableFactory final : public rocksdb::TableFactory {
+ public:
+  explicit WatchedTableFactory(std::shared_ptr<rocksdb::TableFactory> inner) : inner_(std::move(inner)) {}
+
+  const char* Name() const override { return "WatchedTableFactory"; }
+  const rocksdb::Customizable* Inner() const override { return inner_.get(); }
+  bool IsDeleteRangeSupported() const override { return inner_->IsDeleteRangeSupported(); }
+  rocksdb::TableBuilder* NewTableBuilder(const rocksdb::TableBuilderOptions& options,
+                                         rocksdb::WritableFileWriter* file) const override {
+    return inner_->NewTableBuilder(options, file);
+  }
+  using TableFactory::NewTableReader;
+  rocksdb::Status NewTableReader(const rocksdb::ReadOptions& reading,
+                                 const rocksdb::TableReaderOptions& options,
+                                 std::unique_ptr<rocksdb::RandomAccessFileReader>&& file, std::uint64_t bytes,
+                                 std::unique_ptr<rocksdb::TableReader>* table,
+                                 bool prefetches) const override {
+    is_opening_table = true;
+    rocksdb::Status status =
+        inner_->NewTableReader(reading, options, std::move(file), bytes, table, prefetches);
+    is_opening_table = false;
+    if (!status.ok()) read_error = status;
+    return status;
+  }
+
+ private:
+  const std::shared_ptr<rocksdb::TableFactory> inner_;
+};
+#endif
 
 // A placeholder for a file that could not be created.
 class NoFile final : public rocksdb::FSWritableFile {
@@ -143,13 +168,23 @@ void RocksDisk::stop(const rocksdb::Status& refused) {
   has_stopped_.store(true, std::memory_order_release);
 }
 
-rocksdb::Status RocksDisk::take_first_block_error() { return std::exchange(first_block_error, {}); }
+rocksdb::Status RocksDisk::take_read_error() { return std::exchange(read_error, {}); }
+
+std::shared_ptr<rocksdb::TableFactory> RocksDisk::watch(std::shared_ptr<rocksdb::TableFactory> tables) {
+#if SHOAL_ROCKSDB_HIDES_READ_ERRORS
+  tables = std::make_shared<WatchedTableFactory>(std::move(tables));
+#endif
+  return tables;
+}
 
 IOStatus RocksDisk::NewRandomAccessFile(const std::string& name, const rocksdb::FileOptions& options,
                                         std::unique_ptr<rocksdb::FSRandomAccessFile>* file,
                                         IODebugContext* context) {
   IOStatus status = target()->NewRandomAccessFile(name, options, file, context);
-  if (hides_first_block_errors && status.ok()) *file = std::make_unique<WatchedTable>(std::move(*file));
+#if SHOAL_ROCKSDB_HIDES_READ_ERRORS
+  if (status.ok()) *file = std::make_unique<WatchedTable>(std::move(*file));
+  if (!status.ok()) read_error = status;
+#endif
   return status;
 }
 

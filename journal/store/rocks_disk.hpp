@@ -9,6 +9,7 @@
 // The class is thread-safe.
 
 #include <rocksdb/file_system.h>
+#include <rocksdb/table.h>
 #include <rocksdb/version.h>
 
 #include <atomic>
@@ -31,10 +32,11 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
   // Behaves as if a write had failed with this error.
   void stop(const rocksdb::Status& refused);
 
-  // Returns and clears the last error that this thread had in the first block of a table file. Before
-  // RocksDB 8.6, an iterator that advances into such a block skips the rest of its level, and reports
-  // success.
-  static rocksdb::Status take_first_block_error();
+  // Returns and clears the last error that this thread had in a table file. Before RocksDB 8.6.3, an iterator
+  // omits rows and reports success if the error is in a file's first block, or precedes a range deletion.
+  // Requires: the database's table factory is a result of `watch`.
+  static rocksdb::Status take_read_error();
+  static std::shared_ptr<rocksdb::TableFactory> watch(std::shared_ptr<rocksdb::TableFactory> tables);
 
   // Performs the write unless an earlier write has failed. Returns OK even if the write fails.
   template <class Write>

@@ -15,6 +15,8 @@
 
 #include "journal/store/store_codec.hpp"
 
+#include "journal/store/rocks_disk.hpp"
+
 namespace shoal::journal {
 
 namespace {
@@ -82,6 +84,7 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   database.env = env;
   database.create_if_missing = true;
   database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  database.table_factory = RocksDisk::watch(database.table_factory);
   // Most reads miss the cache, and each then decompresses a block. LZ4 does that faster than the default.
   const std::vector<rocksdb::CompressionType> supported = rocksdb::GetSupportedCompressions();
   if (std::ranges::count(supported, rocksdb::kLZ4Compression) > 0)

@@ -33,9 +33,9 @@ Error failed_to(std::string_view what, LogShard shard, const rocksdb::Status& st
   return error(code, "the state store cannot {} {}: {}", what, name_of(shard), status.ToString());
 }
 
-// Requires: `take_first_block_error` was called before the iterator was moved.
+// Requires: `take_read_error` was called before the iterator was moved.
 rocksdb::Status status_of(const rocksdb::Iterator& at) {
-  return at.status().ok() ? RocksDisk::take_first_block_error() : at.status();
+  return at.status().ok() ? RocksDisk::take_read_error() : at.status();
 }
 
 Error damaged(std::string_view what, LogShard shard) {
@@ -256,7 +256,7 @@ class RocksStateStore final : public StateStore {
     for (;;) {
       {
         const std::shared_lock lock(mutex_);
-        RocksDisk::take_first_block_error();
+        RocksDisk::take_read_error();
         auto found = read(opening_.database.get());
         if (!opening_.disk->has_stopped()) return found;
       }

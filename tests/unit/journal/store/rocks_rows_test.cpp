@@ -112,6 +112,30 @@ TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
   EXPECT_EQ(scanned.error().code, ErrorCode::refused);
 }
 
+// The scan skips a deleted row right after the error. Such a deletion within a shard's rows remains if that
+// of the whole shard is split between files.
+TEST_F(RocksRowsTest, AScanFailsAtADamagedBlockBeforeARangeDeletion) {
+  store_.reset();
+  rocksdb::DB* database = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
+  const std::string rows = rows_begin(stored_shard);
+  EXPECT_TRUE(database->Put({}, rows + "x", "deleted").ok() &&
+              database->CompactRange({}, nullptr, nullptr).ok());
+  EXPECT_TRUE(database->DeleteRange({}, database->DefaultColumnFamily(), rows + "w", rows + "y").ok());
+  delete database;
+  ASSERT_EQ(open(), StoreBeginning::as_left);
+  ASSERT_TRUE(write_noise());
+  open();
+  EXPECT_EQ(store_->scan_rows(stored_shard, {"a", "z"}).value().rows.size(), 1'000U);
+  store_.reset();
+  const auto table = std::ranges::max(files(".sst"));
+  flip(table, std::filesystem::file_size(table) / 2);
+  ASSERT_EQ(open(), StoreBeginning::as_left);
+  const auto scanned = store_->scan_rows(stored_shard, {"a", "z"});
+  ASSERT_FALSE(scanned) << scanned.value().rows.size();
+  EXPECT_EQ(scanned.error().code, ErrorCode::refused);
+}
+
 // The database opens only a few files at once, so the scan has to open the others.
 TEST_F(RocksRowsTest, ASmallFileIsNotTakenForADamagedOne) {
   const auto env = rocksdb::NewCompositeEnv(std::make_shared<RocksDisk>());
@@ -124,12 +148,12 @@ TEST_F(RocksRowsTest, ASmallFileIsNotTakenForADamagedOne) {
     EXPECT_TRUE(database->Put({}, std::to_string(file), "value").ok() && database->Flush({}).ok());
   delete database;
   ASSERT_TRUE(rocksdb::DB::Open(options, directory, &database).ok());
-  RocksDisk::take_first_block_error().PermitUncheckedError();
+  RocksDisk::take_read_error().PermitUncheckedError();
   std::unique_ptr<rocksdb::Iterator> at(database->NewIterator(in_total_order()));
   int rows = 0;
   for (at->SeekToFirst(); at->Valid(); at->Next()) ++rows;
   EXPECT_EQ(rows, 40);
-  EXPECT_EQ(RocksDisk::take_first_block_error().ToString(), "OK");
+  EXPECT_EQ(RocksDisk::take_read_error().ToString(), "OK");
   at.reset();
   delete database;
 }
