@@ -8,6 +8,21 @@
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {
+namespace {
+
+// Returns a topic of the source whose partition with this number belongs to another member, if there is one.
+std::optional<std::string> topic_assigned_elsewhere(const Source& source, Partition partition) {
+  const auto assigned = source.assignment->assigned();
+  for (const std::string& topic : source.topics) {
+    const auto count = source.counts.find(topic);
+    if (count != source.counts.end() && std::cmp_less(partition.value, count->second) &&
+        !std::ranges::binary_search(assigned, kafka::GroupAssignment::Key{topic, partition}))
+      return topic;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 bool GroupMemberships::can_read(const Source& source) const {
   if (source.state != Source::State::running || !source.awaited_type.empty() ||
@@ -60,6 +75,15 @@ std::string GroupMemberships::update(const Source& source, Membership& membershi
         "the rebalance of group {} does not end: check its members with kafka-consumer-groups.sh, and that "
         "its coordinator is running",
         source.config->group);
+  }
+  for (const auto& [topic, partition] : unclaimed) {
+    const auto other = topic_assigned_elsewhere(source, partition);
+    if (!other) continue;
+    return fmt::format(
+        "group {0} has assigned {1} to this host and {2} to another member, but one shard reads both, so {1} "
+        "is not read: set group.remote.assignor=range on the members with group.protocol=consumer, and give "
+        "all members the same topics",
+        source.config->group, name_of(topic, partition), name_of(*other, partition));
   }
   const auto& [topic, partition] = unclaimed.front();
   return fmt::format(

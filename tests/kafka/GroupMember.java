@@ -1,5 +1,5 @@
 // A member of a consumer group that prints "record PARTITION OFFSET KEY" for each record, until SIGTERM.
-// Arguments: the topic, and consumer properties as KEY=VALUE.
+// Arguments: the topics with commas between, and consumer properties as KEY=VALUE.
 //
 // Kafka's VerifiableConsumer is no substitute: it does not commit when partitions are revoked, and so causes
 // repeats in a cooperative rebalance.
@@ -27,7 +27,7 @@ public class GroupMember {
       closed.join();
     }));
     try (var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
-      consumer.subscribe(List.of(arguments[0]), new ConsumerRebalanceListener() {
+      consumer.subscribe(List.of(arguments[0].split(",")), new ConsumerRebalanceListener() {
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) { consumer.commitSync(); }
         public void onPartitionsLost(Collection<TopicPartition> partitions) {}

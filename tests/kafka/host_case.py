@@ -135,11 +135,12 @@ def is_fatal(error):
 
 class HostCase(unittest.TestCase):
     SETTINGS = {}  # of the broker
+    FORMAT_OPTIONS = ()
     TOPICS = {"out": 1}
 
     @classmethod
     def setUpClass(cls):
-        cls.broker = Broker(cls.SETTINGS).start()
+        cls.broker = Broker(cls.SETTINGS, format_options=cls.FORMAT_OPTIONS).start()
         cls.addClassCleanup(cls.broker.close)
         cls.bootstrap = cls.broker.bootstrap
         topics.create(cls.bootstrap, cls.TOPICS)

@@ -41,7 +41,8 @@ def administer(name, bootstrap, *words):
 
 
 class JavaMember:
-    """Runs GroupMember.java in the group that is named after the topic."""
+    """Runs GroupMember.java in the group that is named after the first topic. With the assignor
+    "remote:NAME", it uses the protocol of KIP-848, and without a NAME the broker's default assignor."""
 
     def __init__(self, bootstrap, topic, assignor="range", session_ms=45_000):
         self.folder = tempfile.TemporaryDirectory(prefix="shoal-java-")
@@ -49,22 +50,30 @@ class JavaMember:
         self.log_path.touch()
         settings = {
             "bootstrap.servers": bootstrap,
-            "group.id": topic,
+            "group.id": topic.split(",")[0],
             "client.id": "java",
-            "partition.assignment.strategy": "org.apache.kafka.clients.consumer." + ASSIGNORS[assignor],
-            "session.timeout.ms": session_ms,
-            "heartbeat.interval.ms": 200,
             "auto.commit.interval.ms": 200,
             "auto.offset.reset": "earliest",
         }
+        if assignor in ASSIGNORS:
+            strategy = "org.apache.kafka.clients.consumer." + ASSIGNORS[assignor]
+            settings |= {"partition.assignment.strategy": strategy}
+            settings |= {"session.timeout.ms": session_ms, "heartbeat.interval.ms": 200}
+        else:
+            settings["group.protocol"] = "consumer"
+            if name := assignor.removeprefix("remote:"):
+                settings["group.remote.assignor"] = name
         source = str(requirements.HERE / "GroupMember.java")
         self.command = java(source, topic, *(f"{key}={value}" for key, value in settings.items()))
         self.process = None
 
+    def launch(self):
+        self.process = child.start(self.command, self.log_path)
+
     def start(self):
         """Waits until it has read a record."""
         before = len(self.records())
-        self.process = child.start(self.command, self.log_path)
+        self.launch()
         wait_until(lambda: len(self.records()) > before, lambda: child.log_tail(self.log_path), 120)
 
     def stop(self):

@@ -210,6 +210,45 @@ class CooperativeRebalances(Rebalances):
     ASSIGNOR = "cooperative-sticky"
 
 
+@unittest.skipIf(requirements.KAFKA_VERSION < "4", "this broker lacks the protocol of KIP-848")
+class BrokerAssignment(GroupCase):
+    SETTINGS = {"group.consumer.min.heartbeat.interval.ms": 200, "group.consumer.heartbeat.interval.ms": 200}
+    FORMAT_OPTIONS = ["--feature", "group.version=1"]
+
+    def test_an_assignment_that_splits_a_shard_is_named_and_ends_with_the_advised_setting(self):
+        """The default assignor gives each of the three members one topic."""
+        names = ["mixed", "second", "third"]
+        self.begin("mixed", 1)
+        topics.create(self.bootstrap, dict.fromkeys(names, 1))
+
+        def produce():
+            for topic in names:
+                self.produce(topic, records(5))
+
+        def join(assignor):
+            java = java_group.JavaMember(self.bootstrap, ",".join(names), assignor)
+            self.addCleanup(java.close)
+            java.launch()
+            return java
+
+        produce()
+        java = join("remote:")
+        wait_until(java.records, "the other member has joined", 120)
+        hosts = [self.member(name, self.tables(topics=names), progress_warning="2s") for name in "ab"]
+
+        def is_advised():
+            return any("group.remote.assignor=range" in host.shoal("why")[1] for host in hosts)
+
+        hosts[0].wait(is_advised, "`shoal why` has the remedy", 120, every=0.5)
+        java.stop()
+        join("remote:range")
+        wait_until(lambda: len(java_group.describe(self.bootstrap, "mixed")) == 3, "three members", 120)
+        produce()
+        for topic in names:
+            hosts[0].wait_equal({0: 10}, lambda t=topic: topics.committed(self.bootstrap, "mixed", t), topic)
+        hosts[0].wait(lambda: not is_advised(), "the issue has ended", every=0.5)
+
+
 class Limits(GroupCase):
     def test_a_static_member_restarts_without_a_rebalance_and_a_second_one_fences_it(self):
         self.begin("static")
