@@ -6,6 +6,7 @@
 
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/log_bridge.hpp"
+#include "host/kafka/read_ahead.hpp"
 #include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_config.hpp"
 #include "journal/kafka/kafka_credentials.hpp"
@@ -85,7 +86,10 @@ Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std
                                    {"allow.auto.create.topics", "false"}};
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
   connections.listen(conf.get());
-  return make_client(ClientKind::consumer, kafka, std::move(conf));
+  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
+  // Otherwise librdkafka's limits would count neither keys and headers, nor its own overhead.
+  take_whole_batches(client.get());
+  return std::move(client);
 }
 
 }  // namespace shoal::kafka

@@ -34,7 +34,7 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
 Result<ClientHandle> make_client(ClientKind kind, const config::Kafka& kafka, ConfHandle conf);
 
 // Creates a consumer that reads partitions without a group, and reports their ends. One of its queues takes
-// about `queue_bytes`. `connections` must outlive it.
+// about `queue_bytes`. Its messages must be read with a RecordCursor. `connections` must outlive it.
 Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std::string& client_id,
                                            std::size_t queue_bytes, journal::KafkaConnections& connections);
 

@@ -6,9 +6,11 @@
 
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
+#include "host/kafka/record_cursor.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_requests.hpp"
 #include "journal/kafka/partition_scans.hpp"
+#include "shoal/base/bytes.hpp"
 
 namespace shoal::kafka {
 
@@ -52,14 +54,18 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
     const auto fetched = scans.next(deadline);
     if (!fetched) break;
     has_answer = true;
-    const rd_kafka_message_t& message = *fetched->message;
+    rd_kafka_message_t& message = *fetched->message;
     // This is the end of the partition, or an error that the source will report.
     if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    if (++record_counts[fetched->index] == records_max) scans.stop(message);
-    if (message.key_len == 0) continue;
-    keys.push_back({std::string(static_cast<const char*>(message.key), message.key_len),
-                    static_cast<std::uint32_t>(message.partition),
-                    topics.at(partitions[fetched->index].topic)});
+    std::int64_t& count = record_counts[fetched->index];
+    shoal_record record{};
+    for (RecordCursor cursor(&message); !cursor.is_at_end() && count < records_max; ++count) {
+      cursor.read(record);
+      if (record.key.size == 0) continue;
+      keys.push_back({std::string(to_view(record.key)), static_cast<std::uint32_t>(message.partition),
+                      topics.at(partitions[fetched->index].topic)});
+    }
+    if (count == records_max) scans.stop(message);
   }
   if (!has_answer && !scans.is_done()) {
     static_cast<void>(rd_kafka_poll(client.get(), 0));

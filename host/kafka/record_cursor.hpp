@@ -1,5 +1,5 @@
 #pragma once
-// RecordCursor reads the records of one message of librdkafka in place. Only this folder uses it. [lane]
+// RecordCursor reads the records of one message of librdkafka in place. Only this folder uses it.
 //
 // A message is either a single record or, with deploy/third_party/librdkafka/whole_batches.patch, a whole
 // record batch (https://kafka.apache.org/documentation/#recordbatch). A batch has a null `key`, and its

@@ -5,6 +5,7 @@
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/consumed_record.hpp"
 #include "host/kafka/handle_config.hpp"
+#include "host/kafka/record_cursor.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/partition_scans.hpp"
 
@@ -15,14 +16,15 @@ namespace {
 constexpr std::size_t scan_queue_bytes = 16 * 1024 * 1024;
 constexpr std::size_t scans_at_once = 64;
 
-ScannedRecord scanned_record(rd_kafka_message_t& message) {
+ScanStep visit_message(rd_kafka_message_t& message, std::size_t index, const ScanVisitor& visit) {
   shoal_record record = shared_fields_of(&message, null_bytes);
-  read_record(&message, record);
-  return {Offset{message.offset},
-          rd_kafka_message_timestamp(&message, nullptr),
-          {static_cast<const char*>(message.key), message.key_len},
-          {static_cast<const char*>(message.payload), message.len},
-          record};
+  for (RecordCursor cursor(&message); !cursor.is_at_end();) {
+    cursor.read(record);
+    const ScannedRecord scanned{Offset{record.offset}, record.timestamp_ms, to_view(record.key),
+                                to_view(record.value), record};
+    if (visit(index, scanned) == ScanStep::stop) return ScanStep::stop;
+  }
+  return ScanStep::next;
 }
 
 }  // namespace
@@ -55,7 +57,7 @@ Result<void> scan_records(const config::Kafka& kafka, const std::string& client_
       if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) continue;
       if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR)
         return broker_error(message.err, fmt::format("topic {} partition {}", topic, message.partition));
-      if (visit(index, scanned_record(message)) == ScanStep::stop) scans.stop(message);
+      if (visit_message(message, index, visit) == ScanStep::stop) scans.stop(message);
     }
   }
   return success();

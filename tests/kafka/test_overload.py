@@ -73,6 +73,25 @@ class OverloadTest(HostCase):
         self.assertEqual(total, host.wait_finished(total, 600)["done_total"])
         self.assertLessEqual(memory_bytes(host.process.pid, "VmHWM") // MIB, limit // MIB)
 
+    def test_a_backlog_that_compresses_well_fits_the_limit(self):
+        """It follows records that do not compress at all, so the past does not predict its size."""
+        limit_mib, total = 160, 16_000
+        for codec, partitions in (("zstd", 1), ("gzip", 1), ("lz4", 1), ("snappy", 1), ("zstd", 8)):
+            with self.subTest(codec=codec, partitions=partitions):
+                topic = f"sparse-{codec}-{partitions}"
+                topics.create(self.bootstrap, {topic: partitions, f"{topic}-out": 1})
+                batching = {"compression.type": codec, "linger.ms": 100, "partitioner": "murmur2"}
+                producer = Producer({"bootstrap.servers": self.bootstrap, **batching})
+                for number in range(total):
+                    value = os.urandom(20_000) if number < 500 else b"0," * 10_000
+                    producer.produce(topic, value, b"key-%d" % (number // 50))
+                self.assertEqual(0, producer.flush(120))
+                node = {"memory_limit": f"{limit_mib}MiB"}
+                host = self.make_host(topic, lanes=1, node=node, out=f"{topic}-out").start()
+                self.assertEqual(total, host.wait_finished(total, 600)["done_total"])
+                self.assertLessEqual(memory_bytes(host.process.pid, "VmHWM") // MIB, limit_mib)
+                self.assertEqual(0, host.stop())
+
     def test_an_idle_host_returns_the_memory_of_a_backlog(self):
         partitions, total = 8, 600_000
         topics.create(self.bootstrap, {"returned": partitions})
