@@ -3,6 +3,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "host/kafka/consumed_record.hpp"
@@ -40,6 +41,17 @@ constexpr std::size_t length_bytes_max = 5;         // of a record's length; eve
     __builtin_prefetch(&rest[distance_bytes + at]);
 }
 
+// Where a thread has stopped in a record with many headers. The ABI passes only an index, so a loop over them
+// would otherwise take quadratic time. The address alone does not identify a record, as buffers are reused.
+struct HeaderPlace {
+  using Record = std::tuple<const void*, const void*, std::int32_t, std::int64_t, std::int64_t>;
+
+  Record record{};
+  std::uint32_t index = 0;  // of the next header
+  std::size_t skipped_bytes = 0;
+};
+constexpr std::uint32_t remembered_header_min = 8;
+
 // A record's `state` points to its length.
 shoal_status read_batched_header(const shoal_record* record, std::uint32_t index, shoal_header* header) {
   FieldReader length({static_cast<const char*>(record->state), length_bytes_max});
@@ -50,9 +62,21 @@ shoal_status read_batched_header(const shoal_record* record, std::uint32_t index
   take_nullable(fields);
   take_nullable(fields);
   if (fields.signed_number() <= index) return SHOAL_STATUS_NOT_FOUND;
-  for (std::uint32_t read = 0; read <= index; ++read)
-    *header = {take_nullable(fields), take_nullable(fields)};
-  return SHOAL_STATUS_OK;
+  const auto read_from = [&](std::uint32_t first) {
+    for (std::uint32_t read = first; read <= index; ++read)
+      *header = {take_nullable(fields), take_nullable(fields)};
+    return SHOAL_STATUS_OK;
+  };
+  if (index < remembered_header_min) return read_from(0);
+  thread_local HeaderPlace place;
+  const HeaderPlace::Record identity{record->state, record->topic.data, record->partition, record->offset,
+                                     record->timestamp_ms};
+  if (place.record != identity || place.index != index) place = {identity};
+  const std::size_t all_bytes = fields.rest().size();
+  fields.bytes(place.skipped_bytes);
+  const shoal_status status = read_from(place.index);
+  place = {identity, index + 1, all_bytes - fields.rest().size()};
+  return status;
 }
 
 }  // namespace

@@ -10,6 +10,7 @@ shoal_test(unit_host_kafka LABEL unit
     partitioner_test.cpp
     fetch_pacer_test.cpp
     prefetch_limiter_test.cpp
+    record_cursor_test.cpp
   LINKS shoal_kafka)
 # The parts of `shoal feed csv` that need no broker.
 shoal_test(unit_host_kafka_feed LABEL unit
