@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "host/config/schema.hpp"
 #include "host/config/toml_text.hpp"
@@ -97,6 +98,10 @@ void add_missing_lists(Value& root, const Table& above) {
 // TOML must be UTF-8. Overrides must be UTF-8 too, because the merged configuration is printed as TOML.
 constexpr std::string_view not_utf8 = "is not valid UTF-8";
 
+Problem too_many_parts(const Origin& origin) {
+  return {origin, fmt::format("the key has more than {} parts: flatten it", toml_depth_max)};
+}
+
 void overlay_root(Value& root, Value&& above, const Origin& origin, std::vector<Problem>& problems) {
   flatten_text_maps(above);
   const auto& members = std::get<Table>(above.data);
@@ -181,6 +186,10 @@ void overlay_environment(Value& root, const Environment& environment, std::vecto
       problems.push_back({origin, "the variable's name contains a control character: remove it"});
       continue;
     }
+    if (keys.size() > toml_depth_max) {
+      problems.push_back(too_many_parts(origin));
+      continue;
+    }
     Value value = read_value(text, origin);
     for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
       Table table;
@@ -203,6 +212,8 @@ void overlay_set(Value& root, std::string_view assignment, std::vector<Problem>&
   if (equals != std::string_view::npos) {
     above = read_toml_key(key, read_value(assignment.substr(equals + 1), origin));
   }
+  if (!above && std::cmp_greater_equal(std::ranges::count(key, '.'), toml_depth_max))
+    return problems.push_back(too_many_parts(origin));
   if (!above) {
     problems.push_back({origin, "write it as key=value, such as --set node.lanes=2"});
     return;

@@ -23,6 +23,15 @@ namespace {
 
 enum class Input { host_file, application_file, document };
 
+// An element takes a few bytes in a file, but kilobytes with its defaults, and the rules compare all pairs.
+constexpr std::size_t section_elements_max = 1'024;
+
+std::size_t element_count(const Section& section, const Value& value) {
+  if (const auto* list = std::get_if<List>(&value.data)) return list->size();
+  const auto* table = std::get_if<Table>(&value.data);
+  return table != nullptr && section.kind == SectionKind::named ? table->size() : 0;
+}
+
 // One table of the configuration (a section, a list element or a type) that is being checked against the
 // schema.
 struct Element {
@@ -118,10 +127,11 @@ class Reader {
 
   void read_section(const Section& section, const Value& value) {
     const std::string name{section.name};
-    if (section.kind == SectionKind::list) {
-      read_list_section(section, value);
-      return;
+    if (element_count(section, value) > section_elements_max) {
+      return report(value.key_origin, fmt::format("there are more than {} {}: split the application",
+                                                  section_elements_max, name));
     }
+    if (section.kind == SectionKind::list) return read_list_section(section, value);
     const auto* members = std::get_if<Table>(&value.data);
     if (members == nullptr) {
       const char* suffix = section.kind == SectionKind::named ? ".NAME]" : "]";
@@ -321,7 +331,8 @@ class Reader {
     if (table != nullptr && key.holds_secrets && is_application(element.section)) {
       for (auto& [name, member] : *table) substitute(path + "." + write_toml_key(name), member);
     }
-    Result<Parsed> parsed = read_key_value(key, effective, base_);
+    // A module's settings may be large, so this copy is freed before the next one is made.
+    Result<Parsed> parsed = read_key_value(key, std::exchange(effective, {}), base_);
     if (!parsed) {
       report(value.origin, "'" + path + "' " + parsed.error().message);
       return std::nullopt;

@@ -50,19 +50,22 @@ std::string masked_text(std::string_view key, const std::string& text, Owner own
   return is_path || text.empty() ? text : std::string{secret_mask};
 }
 
-Value masked_with(std::string_view key, const Value& value, Owner owner) {
-  Value shown = value;
-  if (owner == Owner::module && referenced_name(value) != nullptr) return shown;
+void mask_in_place(std::string_view key, Value& value, Owner owner) {
+  if (owner == Owner::module && referenced_name(value) != nullptr) return;
   if (is_secret_key(key) && (owner == Owner::module || !std::holds_alternative<List>(value.data))) {
-    shown.data = std::string{secret_mask};
-  } else if (auto* text = std::get_if<std::string>(&shown.data)) {
+    value.data = std::string{secret_mask};
+  } else if (auto* text = std::get_if<std::string>(&value.data)) {
     *text = masked_text(key, *text, owner);
-  } else if (auto* list = std::get_if<List>(&shown.data)) {
-    for (Value& element : *list) element = masked_with(key, element, owner);
-  } else if (auto* table = std::get_if<Table>(&shown.data)) {
-    for (auto& [name, member] : *table) member = masked_with(name, member, owner);
+  } else if (auto* list = std::get_if<List>(&value.data)) {
+    for (Value& element : *list) mask_in_place(key, element, owner);
+  } else if (auto* table = std::get_if<Table>(&value.data)) {
+    for (auto& [name, member] : *table) mask_in_place(name, member, owner);
   }
-  return shown;
+}
+
+Value masked_with(std::string_view key, Value value, Owner owner) {
+  mask_in_place(key, value, owner);
+  return value;
 }
 
 // Returns the user information of the URL whose authority begins the text. The last '@' ends it, because a

@@ -1,6 +1,7 @@
 #include "host/config/toml_text.hpp"
 
 #define TOML_EXCEPTIONS 0
+#define TOML_MAX_NESTED_VALUES 65  // above toml_depth_max, so that toml++ refuses nothing within that limit
 // toml++ makes assumptions that valid or invalid input can violate, which is undefined behaviour. Its
 // character tables reach "unreachable" for most non-ASCII characters, such as an accented letter at the start
 // of a key. It also assumes that `[` is followed by a key before it checks that. These macros make
@@ -23,6 +24,8 @@
 #pragma pop_macro("TOML_UNREACHABLE")
 #include <toml++/toml.h>
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <sstream>
 #include <utility>
@@ -30,9 +33,93 @@
 namespace shoal::config {
 namespace {
 
+static_assert(TOML_MAX_NESTED_VALUES > toml_depth_max);
+
+// A value takes at least two bytes of text, so no application's file has more.
+constexpr std::size_t toml_values_max = 128 * 1024;
+// Each key is later spelled out with the keys of the tables around it.
+constexpr std::size_t full_keys_bytes_max = 16 * 1024 * 1024;
+
 Origin origin_of(const toml::source_region& region, const std::string& name) {
   return {Layer::file, name, region.begin.line, region.begin.column};
 }
+
+Error nested_too_deeply(const Origin& origin) {
+  return error(ErrorCode::bad_config, "{}: keys and lists are nested deeper than {} levels: flatten them",
+               to_text(origin), toml_depth_max);
+}
+
+Error too_large(const Origin& origin, std::string_view excess) {
+  return error(ErrorCode::bad_config, "{}: {}: move large settings into files that the modules read",
+               to_text(origin), excess);
+}
+
+// Returns the offset after the string or comment that begins at `at`. The text need not be valid.
+std::size_t end_of_string_or_comment(std::string_view text, std::size_t at) {
+  const char opening = text[at];
+  if (opening == '#') return std::min(text.find('\n', at), text.size());
+  const std::string triple(3, opening);
+  const bool is_multiline = text.substr(at).starts_with(triple);
+  const std::string_view closing(triple.data(), is_multiline ? 3 : 1);
+  for (at += closing.size(); at < text.size() && !text.substr(at).starts_with(closing);)
+    at += opening == '"' && text[at] == '\\' ? 2U : 1U;
+  // The text of a multi-line string may end with quotes.
+  return std::min(is_multiline ? text.find_first_not_of(opening, at) : at + 1, text.size());
+}
+
+// toml++ limits neither the parts of a dotted key, over which it recurses, nor the size of its tree.
+Result<void> check_parsable(std::string_view text, const std::string& name) {
+  const auto origin_at = [&](std::size_t at) {
+    const std::string_view before = text.substr(0, at);
+    return Origin{Layer::file, name, static_cast<std::uint32_t>(std::ranges::count(before, '\n') + 1),
+                  static_cast<std::uint32_t>(at - before.rfind('\n'))};
+  };
+  std::size_t dots = 0;        // in the current key
+  std::size_t separators = 0;  // a value has at most four, and one separator adds at most one value
+  for (std::size_t at = 0; (at = text.find_first_of("\"'#.=,[{\n", at)) != std::string_view::npos;) {
+    const char symbol = text[at];
+    if (symbol == '"' || symbol == '\'' || symbol == '#') {
+      at = end_of_string_or_comment(text, at);
+      continue;
+    }
+    dots = symbol == '.' ? dots + 1 : 0;
+    if (dots == toml_depth_max) return nested_too_deeply(origin_at(at));
+    if (symbol != '\n' && ++separators > 4 * toml_values_max)
+      return too_large(origin_at(at), fmt::format("there are more than {} values", toml_values_max));
+    ++at;
+  }
+  return success();
+}
+
+// Checks that a parsed document is small enough for the code that copies and flattens it.
+class TreeBudget {
+ public:
+  explicit TreeBudget(const std::string& name) : name_(name) {}
+
+  Result<void> add(const toml::node& node, std::size_t depth, std::size_t key_bytes) {
+    const auto origin = [&] { return origin_of(node.source(), name_); };
+    if (depth > toml_depth_max) return nested_too_deeply(origin());
+    if (++value_count_ > toml_values_max)
+      return too_large(origin(), fmt::format("there are more than {} values", toml_values_max));
+    if (full_keys_bytes_ > full_keys_bytes_max)
+      return too_large(origin(), "the keys, each with the names of its tables, exceed 16 MiB in total");
+    if (const auto* array = node.as_array()) {
+      for (const toml::node& child : *array) SHOAL_TRYV(add(child, depth + 1, key_bytes));
+    } else if (const auto* table = node.as_table()) {
+      for (const auto& [key, child] : *table) {
+        const std::size_t full_bytes = key_bytes + key.length() + 1;
+        full_keys_bytes_ += full_bytes;
+        SHOAL_TRYV(add(child, depth + 1, full_bytes));
+      }
+    }
+    return success();
+  }
+
+ private:
+  const std::string& name_;
+  std::size_t value_count_ = 0;
+  std::size_t full_keys_bytes_ = 0;
+};
 
 template <class T>
 std::string streamed(const T& value) {
@@ -55,6 +142,7 @@ Value from_table(const toml::table& table, const std::string& name) {
 
 Value from_array(const toml::array& array, const std::string& name) {
   List elements;
+  elements.reserve(array.size());
   for (const auto& child : array) elements.push_back(from_node(child, name));
   return Value{std::move(elements), {}, {}, {}};
 }
@@ -95,18 +183,20 @@ std::string number_text(double number) { return streamed(toml::value<double>{num
 }  // namespace
 
 Result<Value> read_toml(std::string_view text, const std::string& name) {
+  SHOAL_TRYV(check_parsable(text, name));
   const toml::parse_result parsed = toml::parse(text, name);
   if (!parsed) {
     const Origin origin = origin_of(parsed.error().source(), name);
     return error(ErrorCode::bad_config, to_text(origin) + ": " + std::string{parsed.error().description()});
   }
+  SHOAL_TRYV(TreeBudget(name).add(parsed.table(), 0, 0));
   return from_node(parsed.table(), name);
 }
 
 std::optional<Value> read_toml_value(std::string_view text) {
-  const toml::parse_result parsed = toml::parse("value = " + std::string{text});
-  if (!parsed || parsed.table().size() != 1 || !parsed.table().contains("value")) return std::nullopt;
-  Value value = from_node(*parsed.table().get("value"), "");
+  Result<Value> root = read_toml("value = " + std::string{text}, "");
+  if (!root || std::get<Table>(root.value().data).size() != 1) return std::nullopt;
+  Value value = std::move(std::get<Table>(root.value().data).begin()->second);
   set_origin(value, {});
   return value;
 }
@@ -114,9 +204,9 @@ std::optional<Value> read_toml_value(std::string_view text) {
 std::optional<Value> read_toml_key(std::string_view key, Value value) {
   // A key with a line break or an equals sign could inject a second entry.
   if (key.find_first_of("\n\r=#[]") != std::string_view::npos) return std::nullopt;
-  const toml::parse_result parsed = toml::parse(std::string{key} + " = 0");
+  Result<Value> parsed = read_toml(std::string{key} + " = 0", "");
   if (!parsed) return std::nullopt;
-  Value root = from_node(parsed.table(), "");
+  Value root = std::move(parsed).value();
   set_origin(root, {});
   Value* place = &root;
   while (auto* table = std::get_if<Table>(&place->data)) {

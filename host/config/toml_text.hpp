@@ -1,6 +1,7 @@
 #pragma once
 // These functions parse and write TOML. No other code uses the TOML library.
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,8 +11,10 @@
 
 namespace shoal::config {
 
+inline constexpr std::size_t toml_depth_max = 64;  // the keys and list indexes from the root to a value
+
 // Parses a document, which `name` identifies in messages. The error is bad_config with the text
-// "name:line:column: reason".
+// "name:line:column: reason". All three readers refuse a text that is too deep, or expands too much.
 Result<Value> read_toml(std::string_view text, const std::string& name);
 
 // Parses one value, such as `5`, `"a"` or `[1, 2]`. Returns nullopt unless the text is exactly one TOML

@@ -34,6 +34,32 @@ std::string message_of(const Result<T>& result) {
 
 std::string document_refusal(const std::string& text) { return message_of(read_document(text, "app.toml")); }
 
+TEST(DocumentText, BoundsTheElementsOfASection) {
+  std::string types = "[types]\n";
+  std::string sources = "sources = [{}";
+  for (int number = 0; number < 1'024; ++number) {
+    types += "t" + std::to_string(number) + " = {}\n";
+    sources += ", {}";
+  }
+  EXPECT_EQ(document_refusal(types), "");
+  EXPECT_EQ(document_refusal(types + "last = {}"),
+            "app.toml:1:2: there are more than 1024 types: split the application");
+  EXPECT_THAT(document_refusal(sources + "]"), HasSubstr("there are more than 1024 sources"));
+}
+
+TEST(DocumentText, BoundsTheKeysOfOverrides) {
+  LoadOptions options;
+  options.environment = {{"SHOAL_TYPES__A__CONFIG", "1"}};
+  options.sets = {"types.a.config"};
+  for (int part = 0; part < 40'000; ++part) {
+    options.environment.front().first += "__A";
+    options.sets.front() += ".a";
+  }
+  options.sets.front() += "=1";
+  const std::string advice = ": the key has more than 64 parts: flatten it";
+  EXPECT_THAT(message_of(load(options)), AllOf(HasSubstr("__A" + advice), HasSubstr(".a" + advice)));
+}
+
 HostConfig member_host() {
   HostConfig host;
   host.kafka.bootstrap_servers = "broker:1";

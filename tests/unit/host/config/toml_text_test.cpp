@@ -28,6 +28,52 @@ TEST(ReadToml, RefusesWhatComesTwiceAndWhatIsTooDeep) {
   EXPECT_FALSE(read_toml("a = " + std::string(100'000, '['), "a.toml"));
 }
 
+std::string repeated_text(std::string_view text, std::size_t count) {
+  std::string all;
+  while (count-- > 0) all += text;
+  return all;
+}
+
+std::string toml_refusal(const std::string& text) {
+  const auto read = read_toml(text, "a.toml");
+  return read ? "" : read.error().message;
+}
+
+TEST(ReadToml, BoundsTheDepthOfKeysTablesAndListsTogether) {
+  const auto key = [](std::size_t parts) { return repeated_text("a.", parts - 1) + "a"; };
+  EXPECT_EQ(toml_refusal(key(64) + " = 1.5"), "");
+  EXPECT_EQ(toml_refusal("a = " + std::string(64, '[') + std::string(64, ']')), "");
+  EXPECT_EQ(toml_refusal("\n" + key(65) + " = 1"),
+            "a.toml:2:128: keys and lists are nested deeper than 64 levels: flatten them");
+  for (const std::string& text :
+       {key(100'000) + " = 1", "[" + key(100'000) + "]", "[[" + key(100'000) + "]]",
+        "a = { " + repeated_text("'.' . \"\\\"\" . ", 50'000) + "a = 1 }", "[" + key(64) + "]\nb = 1",
+        key(64) + " = [1]", "a = " + repeated_text("{" + key(64) + " = ", 60) + "1" + std::string(60, '}'),
+        "a = \"\"\"x\"\"\"\"\nb = '\\' # '\n" + key(100'000) + " = 1"})
+    EXPECT_THAT(toml_refusal(text), testing::HasSubstr("nested deeper than 64")) << text.substr(0, 40);
+  EXPECT_FALSE(read_toml_key(key(100'000), {}));
+  EXPECT_FALSE(read_toml_value("{" + key(100'000) + " = 1}"));
+}
+
+TEST(ReadToml, CountsNoDotsInStringsCommentsAndNumbers) {
+  const std::string dots(100, '.');
+  for (const std::string& value :
+       {"\"\\\"" + dots + "\"", "'" + dots + "'", "'''\n''" + dots + "'''",
+        "\"\"\"\\\"\"\"" + dots + "\"\"\"", "1 # " + dots, "[" + repeated_text("1.5,", 100) + "]"})
+    EXPECT_EQ(toml_refusal("'" + dots + "' = " + value), "") << value;
+}
+
+TEST(ReadToml, BoundsWhatATextExpandsTo) {
+  EXPECT_EQ(toml_refusal("a = [" + repeated_text("0,", 130'000) + "]"), "");
+  for (const std::size_t count : {140'000U, 8'000'000U}) {
+    EXPECT_THAT(toml_refusal("a = [" + repeated_text("0,", count) + "]"),
+                testing::ContainsRegex("^a.toml:1:[0-9]+: there are more than 131072 values"));
+  }
+  std::string long_names = "[" + std::string(100'000, 'p') + "]\n";
+  for (int number = 0; number < 200; ++number) long_names += "k" + std::to_string(number) + " = 0\n";
+  EXPECT_THAT(toml_refusal(long_names), testing::HasSubstr("exceed 16 MiB in total"));
+}
+
 TEST(ReadToml, RefusesLettersBeyondAsciiOutsideTexts) {
   for (const char* text : {"\xC3\xA9 = 1\n", "a = 1 \xC3\xA9\n", "\xEF\xB9\xBF"})
     EXPECT_FALSE(read_toml(text, "a.toml")) << text;
