@@ -158,7 +158,8 @@ Result<std::string> to_json(std::string_view body, shoal_codec from) {
   if (body.empty()) return std::string("null");
   if (from == SHOAL_CODEC_MSGPACK) return json_of_message_pack(body);
   if (from != SHOAL_CODEC_JSON) return error(ErrorCode::failed, "the body has the unknown codec {}", from);
-  if (!check_json(body, SIZE_MAX)) return error(ErrorCode::failed, "the body is not one JSON value in UTF-8");
+  if (const auto checked = check_json(body, SIZE_MAX); !checked)
+    return error(ErrorCode::failed, "the body cannot be read: {}", checked.error().message);
   return std::string(body);
 }
 

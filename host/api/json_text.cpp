@@ -1,7 +1,10 @@
 #include "host/api/json_text.hpp"
 
+#include <iterator>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <utility>
 
 #include "shoal/detail/json_decoder.hpp"
 
@@ -27,6 +30,27 @@ class TextParser : public shoal::detail::JsonParser {
       while (!open_.empty() && !enter_child(open_.back())) open_.pop_back();
     } while (!open_.empty());
     return trim_json({begin, at_});
+  }
+
+  // Consumes a valid value. A repeated name keeps its first place and its last value.
+  nlohmann::ordered_json take_document() {
+    const char* const begin = at_;
+    const Kind kind = next().kind;
+    if (kind == Kind::array) {
+      auto elements = nlohmann::ordered_json::array();
+      while (has_element(0, elements.size())) elements.push_back(take_document());
+      return elements;
+    }
+    if (kind != Kind::object) return nlohmann::ordered_json::parse(begin, at_);
+    std::vector<std::pair<std::string, nlohmann::ordered_json>> members;
+    std::map<std::string, std::size_t> places;
+    while (has_member(0, members.size())) {
+      const auto [place, is_new] = places.try_emplace(std::string(key()), members.size());
+      if (is_new) members.emplace_back(place->first, nullptr);
+      members[place->second].second = take_document();
+    }
+    return nlohmann::ordered_json::object_t(std::make_move_iterator(members.begin()),
+                                            std::make_move_iterator(members.end()));
   }
 
  private:
@@ -59,11 +83,13 @@ Result<void> check_json(std::string_view text, std::size_t depth_max) {
     return error(ErrorCode::invalid_argument, "the JSON has an unexpected byte order mark");
   try {
     TextParser parser(text);
-    if (parser.take_value(depth_max).empty())
-      return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels", depth_max);
+    if (parser.take_value(depth_max).empty()) {
+      return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels (at byte {} of {})",
+                   depth_max, parser.position() - text.data() - 1, text.size());
+    }
     parser.finish();
-  } catch (const DecodeError&) {
-    return error(ErrorCode::invalid_argument, "the text is not one JSON value in UTF-8");
+  } catch (const DecodeError& failure) {
+    return error(ErrorCode::invalid_argument, "the text is {}", failure.what());
   }
   return success();
 }
@@ -73,6 +99,11 @@ Result<std::vector<JsonMember>> json_members(std::string_view text) {
   const std::string_view json = trim_json(text);
   if (!json.starts_with('{')) return error(ErrorCode::invalid_argument, "the JSON value is not an object");
   return split_object(json);
+}
+
+Result<nlohmann::ordered_json> read_ordered_json(std::string_view text, std::size_t depth_max) {
+  SHOAL_TRYV(check_json(text, depth_max));
+  return TextParser(text).take_document();
 }
 
 std::string_view trim_json(std::string_view json) {

@@ -1,8 +1,8 @@
 #pragma once
-// These functions validate untrusted JSON text and split it, without building a document. Any thread may call
-// them.
+// These functions validate untrusted JSON text and split it, in linear time. Any thread may call them.
 
 #include <cstddef>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,8 +17,9 @@ inline constexpr std::size_t json_depth_max = 32;  // the deepest nesting of arr
 std::string_view without_byte_order_mark(std::string_view text);
 
 // Returns invalid_argument unless `text` is exactly one JSON value in UTF-8, nested at most `depth_max` deep.
-// It also rejects unpaired surrogates and numbers that overflow a double, as nlohmann-json does.
-// It rejects a byte order mark, because callers tell a value's type by its first byte, and embed its text.
+// The error names the position. It also rejects unpaired surrogates and numbers that overflow a double, as
+// nlohmann-json does. It rejects a byte order mark, because callers tell a value's type by its first byte,
+// and embed its text.
 Result<void> check_json(std::string_view text, std::size_t depth_max = json_depth_max);
 
 // A member of a JSON object. `value` points into the object's text.
@@ -30,6 +31,10 @@ struct JsonMember {
 // Validates `text` and returns the object's members in order. Also returns invalid_argument if the text is
 // not an object or has a duplicate name.
 Result<std::vector<JsonMember>> json_members(std::string_view text);
+
+// Validates `text` and returns its document. The library's own parser takes quadratic time for an ordered
+// object. Requires: `depth_max` is small enough for a recursion.
+Result<nlohmann::ordered_json> read_ordered_json(std::string_view text, std::size_t depth_max);
 
 // The following functions require valid JSON of the matching type.
 

@@ -1,5 +1,6 @@
 #include "host/strategies/settings_table.hpp"
 
+#include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
 #include <string>
@@ -11,7 +12,7 @@ Result<config::ModuleTable> settings_table(const std::vector<sharding::Setting>&
   using nlohmann::json;
   json table = json::object();
   for (const sharding::Setting& setting : settings) {
-    const auto refused = [&](const char* why) {
+    const auto refused = [&](std::string_view why) {
       return error(ErrorCode::invalid_argument, "its setting {}{}", setting.key, why);
     };
     json* place = &table;
@@ -22,8 +23,13 @@ Result<config::ModuleTable> settings_table(const std::vector<sharding::Setting>&
       if (rest.find('.') == std::string_view::npos) break;
     }
     if (!place->is_null()) return refused(" is set twice: remove one");
-    *place = json::parse(setting.value, nullptr, false);
-    if (place->is_discarded()) return refused(" is not valid JSON: put strings in quotes");
+    try {
+      *place = json::parse(setting.value);
+    } catch (const json::parse_error& failure) {
+      return refused(fmt::format(" is not valid JSON (at byte {}): put strings in quotes", failure.byte - 1));
+    } catch (const json::out_of_range&) {
+      return refused(" has a number that is too large: put it in quotes");
+    }
   }
   return config::ModuleTable{table.dump(-1, ' ', false, json::error_handler_t::replace)};
 }

@@ -196,10 +196,13 @@ std::vector<std::pair<std::string, Shape>> Shape::fields() const {
   for (const Schema& schema : schemas_) {
     const auto* properties = keyword(*schema.node, "properties").get_ptr<const OrderedJson::object_t*>();
     if (properties == nullptr) continue;
-    const OrderedJson& required = keyword(*schema.node, "required");
+    std::set<std::string_view> required;
+    for (const OrderedJson& name : keyword(*schema.node, "required")) {
+      if (name.is_string()) required.insert(name.get_ref<const std::string&>());
+    }
     for (const auto& [name, property] : *properties) {
       field(name).add_schema({&property, schema.document});
-      if (std::find(required.begin(), required.end(), OrderedJson(name)) != required.end()) ++presence[name];
+      if (required.contains(name)) ++presence[name];
     }
   }
   for (const OrderedJson* value : values_) {

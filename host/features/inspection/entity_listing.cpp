@@ -34,8 +34,8 @@ bool append_line_members(ScannedLine& line, std::string& page) {
   if (line.kind == ScannedLine::Kind::failed) return append_line_error(line.text, page);
   const std::string etag = engine::etag_of(line.text);
   if (line.text.empty()) line.text = "null";
-  if (!management::check_json(line.text, SIZE_MAX))
-    return append_line_error("the module's description is not one JSON value in UTF-8", page);
+  if (const auto checked = management::check_json(line.text, SIZE_MAX); !checked)
+    return append_line_error("the module's description cannot be read: " + checked.error().message, page);
   std::ranges::replace_if(
       line.text, [](char symbol) { return symbol == '\n' || symbol == '\r'; }, ' ');
   if (!line.at.row) {

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
 namespace shoal::management {
 namespace {
 
@@ -22,6 +24,24 @@ TEST(JsonText, RefusesWhatIsNoJson) {
     ASSERT_FALSE(result.has_value()) << text;
     EXPECT_EQ(result.error().code, ErrorCode::invalid_argument);
   }
+}
+
+TEST(JsonText, NamesThePositionOfAnError) {
+  EXPECT_EQ(check_json(R"({"a" 1})").error().message, "the text is not JSON: expected ':' (at byte 5 of 7)");
+  EXPECT_EQ(check_json("[1, [[]]]", 2).error().message,
+            "the JSON is nested deeper than 2 levels (at byte 5 of 9)");
+}
+
+TEST(JsonText, ReadsAnOrderedDocumentAsTheLibraryDoes) {
+  for (const char* text : {R"( {"z": [1, -2.5, {}, [], null], "\u00e9": {"b": "\n", "a": true}} )",
+                           R"({"b":1,"a":2,"b":3})", "7"})
+    EXPECT_EQ(read_ordered_json(text, 3).value().dump(), nlohmann::ordered_json::parse(text).dump());
+  EXPECT_FALSE(read_ordered_json(nested(4), 3));
+  EXPECT_FALSE(read_ordered_json("{", 3));
+  std::string wide = R"({"first":0)";
+  for (int number = 100'000; number > 0; --number) wide += ",\"" + std::to_string(number) + "\":0";
+  wide += '}';
+  EXPECT_TRUE(read_ordered_json(wide, 1).value().dump() == wide);
 }
 
 TEST(JsonText, RefusesWhatNlohmannWouldThrowOn) {

@@ -53,7 +53,7 @@ TEST(CallOpenApi, InvalidSchemasAreRefusedWithTheReason) {
   std::string many_values = R"({"enum": [0)";
   for (int count = 0; count < 100'000; ++count) many_values += ",0";
   const std::pair<std::string, std::string> cases[] = {
-      {"{", "not one JSON value"},
+      {"{", "not JSON: unexpected end of input (at byte 1 of 1)"},
       {"[]", "is not an object"},
       {R"({"types": {"cart": {"add": 1}}})", R"("add" is not an object)"},
       {schemas_with("1"), R"("body" is not a schema)"},
