@@ -11,6 +11,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/engine/lane.hpp"
 #include "host/engine/turns/id_format.hpp"
+#include "host/loading/revision_check.hpp"
 #include "host/loading/type_policies.hpp"
 #include "host/process/clock.hpp"
 #include "host/sharding/request_queue.hpp"
@@ -159,9 +160,25 @@ bool ShardDirectory::is_local(const std::string& type) const {
   return settings_of(*options_.config->get(), type).local;
 }
 
-// Clients retry after 503 and give up after 404, so a restart or a rollback must not look like an unknown
-// type.
+// Without the module, this host knows a type only from the application or the allocation table.
+bool ShardDirectory::waits_for_role(const std::string& type) const {
+  const auto config = options_.config->get();
+  const auto now = view();
+  const std::optional<std::string> no_homes = now ? sources::why_no_homes(*now, type) : "";
+  if (no_homes == "") return false;
+  if (options_.loading->registry().find_type(type)) return !may_be_home(*config, settings_of(*config, type));
+  const bool is_known = no_homes || has_source(*config, type) ||
+                        std::ranges::count(config->types, type, &config::EntityType::name) > 0;
+  return is_known && std::ranges::any_of(config->modules, [&](const config::Module& module) {
+           return !has_role_of(*config, module);
+         });
+}
+
+// Clients retry after 503 and give up after 404, so a restart, a rollback or the outage of a role must not
+// look like an unknown type.
 Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
+  if (waits_for_role(type))
+    return error(ErrorCode::unavailable, "{}, or start the hosts that run it", reason);
   if (options_.loading->status().state_of(type) == application::TypeState::unknown)
     return error(ErrorCode::not_found, std::move(reason));
   return error(ErrorCode::unavailable, "type {} is waiting for its module: see /healthz", type);

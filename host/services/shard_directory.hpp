@@ -113,6 +113,8 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   std::vector<std::shared_ptr<const engine::OpenType>> open_types(const std::string& type) const;
   bool is_withdrawn(const std::string& type) const;
   bool is_local(const std::string& type) const;
+  // Whether the type has no homes, and only hosts with a role that this one lacks could be its homes.
+  bool waits_for_role(const std::string& type) const;
   Error runs_nowhere(const std::string& type, std::string reason) const;
   Error why_not_in_table(const std::string& type) const;
 

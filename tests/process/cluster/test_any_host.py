@@ -117,7 +117,7 @@ class AnyHost(unittest.TestCase):
                 ("trouble-blocking", "crash", "load a module that provides it on a member with role nobody"),
             ):
                 code, problem = host.ask(kind, "x", message)
-                self.assertEqual(404, code, problem)
+                self.assertEqual(503 if kind == "trouble-blocking" else 404, code, problem)
                 self.assertIn(words, problem["detail"])
 
     def test_a_member_that_stands_still_is_named(self):

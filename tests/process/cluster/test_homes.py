@@ -2,6 +2,7 @@
 A host that stops gives its shards away or closes them. Method: real hosts on loopback with one journal
 directory and a few shards; the list of shards and the sums of durable accounts say what has happened."""
 
+import json
 import os
 import pathlib
 import resource
@@ -92,9 +93,32 @@ class Homes(unittest.TestCase):
         a = self.member("a", tables={"types.register": {"shards": 6, "role": "bank"}})
         self.wait_unhealthy(a, "load a module that provides it on a member with role bank", readyz=200)
         code, problem = a.ask("register", "x", "look")
-        self.assertEqual(404, code, problem)
+        self.assertEqual(503, code, problem)
         self.assertIn("on a member with role bank", problem["detail"])
         a.wait_shards("account", {"a": 6})
+
+    def test_a_type_is_unavailable_while_the_hosts_of_its_role_are_down(self):
+        of_type = {"types.register": {"shards": 6, "role": "bank"}}
+        of_module = {"modules": [{"path": DURABLE_MODULE, "role": "bank"}]}
+        paths = ("/v1/entities/{}", "/v1/entities/{}/x", "/v1/parked/{}")
+
+        def statuses(host, kind):
+            return {host.ask(kind, "x", "look")[0], *(host.get(path.format(kind))[0] for path in paths)}
+
+        for name, tables in (("type", of_type), ("module", of_module)):
+            with self.subTest(role_of=name):
+                journal = {"directory": str(self.journal / name), "lease": "100ms", "state_store": "memory"}
+                a = self.member("a", ["web"], {**tables, "journal": journal})
+                a.wait_equal({404}, lambda a=a: statuses(a, "nothing"), "a knows which types exist")
+                self.assertEqual({503}, statuses(a, "register"))
+                b = self.member("b", ["bank"], {**tables, "journal": journal})
+                a.wait(lambda a=a: a.ask("register", "x", "look")[0] == 200, "b runs the type")
+                self.assertFalse(json.loads(a.get("/v1/entities/register")[1]).get("unanswered"))
+                self.assertEqual(0, b.stop())
+                a.wait(lambda a=a: "b" not in a.members(), "b has left")
+                a.wait_equal({503}, lambda a=a: statuses(a, "register"), "the type is unavailable")
+                self.assertEqual({404}, statuses(a, "nothing"))
+                self.assertEqual(0, a.stop())
 
     def test_the_others_stay_ready_while_shards_without_a_log_wait_for_a_dead_host(self):
         a, b, c = self.three()
