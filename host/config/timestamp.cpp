@@ -11,9 +11,12 @@ constexpr std::size_t seconds_at = std::string_view("2026-03-01T00:00").size();
 constexpr std::size_t fraction_at = std::string_view("2026-03-01T00:00:00").size();
 constexpr std::size_t offset_bytes = std::string_view("+01:00").size();
 
-// IsoTimeParser also accepts shorter forms, a decimal comma and leap seconds. Requires: it accepts `text`.
+// IsoTimeParser also accepts shorter forms, a decimal comma, leap seconds, signed years and zones' names.
+// Requires: it accepts `text`.
 bool is_full_form(std::string_view text) {
-  if (text.size() <= fraction_at) return false;
+  if (text.size() <= fraction_at || text.find_first_of(" [", seconds_at) != std::string_view::npos)
+    return false;
+  if (text.starts_with('+') || text.starts_with('-')) return false;
   const bool has_seconds = text[seconds_at] == ':' && !text.substr(seconds_at).starts_with(":60");
   const char sign = text[text.size() - offset_bytes];
   const bool has_zone = text.ends_with('Z') || text.ends_with('z') || sign == '+' || sign == '-';

@@ -4,7 +4,7 @@
 //
 // Decoding skips unknown fields, checks numbers against the range of the field, and accepts 1400.0 as an
 // integer. It never rounds a number to an integer, and rounds to the nearest float or double. In a message,
-// the strings "NaN", "Infinity" and "-Infinity" are floating-point numbers. It rejects invalid UTF-8,
+// a number may also be a string, such as "1", "19.99", "NaN" or "-Infinity". It rejects invalid UTF-8,
 // duplicate or missing fields, and trailing data.
 //
 // Encoding writes an empty std::optional as null, and integral numbers without a fraction (1400, never

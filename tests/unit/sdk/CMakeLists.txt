@@ -3,8 +3,9 @@ shoal_test(sdk_codec_test LABEL unit
            SOURCES any_test.cpp decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
                    json_limits_test.cpp json_oracle_test.cpp msgpack_test.cpp standard_types_test.cpp
                    msgpack_foreign_test.cpp short_cuts_test.cpp storage_fault_test.cpp wide_struct_test.cpp
-                   allocations.cpp
+                   spellings_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
+target_compile_definitions(sdk_codec_test PRIVATE SHOAL_SPELLINGS="${PROJECT_SOURCE_DIR}/sdk/spellings.json")
 shoal_test(sdk_base_test LABEL unit SOURCES base/numbers_test.cpp LINKS shoal_base)
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp

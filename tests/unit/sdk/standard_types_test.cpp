@@ -104,12 +104,12 @@ TEST(StandardTypes, InvalidValuesNameTheirField) {
       {R"({"seats":{"a":1,"a":2}})", "field 'seats[1]': duplicate key"},
       {R"({"position":[1]})", "field 'position': expected an array of length 2"},
       {R"({"position":[1,2,3]})", "field 'position': expected an array of length 2"},
-      {R"({"gate":["B","12"]})", "field 'gate[1]': expected an integer"},
+      {R"({"gate":["B","x"]})", "field 'gate[1]': expected an integer"},
       {R"({"last":{}})", one_of},
       {R"({"last":{"Cheque":{}}})", one_of},
       {R"({"last":{"integer":1,"string":""}})", one_of},
       {R"({"payments":[{"Card":{}}]})", "field 'payments[0].Card.digits': the field is missing"},
-      {R"({"departure":true})", "field 'departure': expected an ISO 8601 time or an integer"},
+      {R"({"departure":true})", "field 'departure': expected an ISO 8601 time or a number"},
       {R"({"departure":"noon"})", "field 'departure': expected an ISO 8601 time"},
       {R"({"delay":1.5})", "field 'delay': expected an integer"}};
   for (const auto& [text, error] : cases) EXPECT_THAT(error_of<Booking>(text), StartsWith(error));

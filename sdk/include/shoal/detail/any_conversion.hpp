@@ -14,6 +14,7 @@
 #include "shoal/detail/json_number.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/msgpack_timestamp.hpp"
+#include "shoal/detail/time_spellings.hpp"
 
 namespace shoal::detail {
 
@@ -30,6 +31,7 @@ inline bool survives_as_double(const Token& real) {
   };
   const double magnitude = std::fabs(real.real);
   if (magnitude >= 0x1p53) return false;  // it would be written as an integer with other digits
+  if (real.text.ends_with('0') && has_nine_decimals(real)) return false;  // the zeros mark it as seconds
   char shortest[32];
   const char* end = std::to_chars(shortest, shortest + sizeof(shortest), magnitude).ptr;
   return digits_of({shortest, end}) == digits_of(real.text);
@@ -46,7 +48,9 @@ void write_json_scalar(std::string_view json, MsgpackWriter& out) {
     const Token token = token_of_number(json);
     if (token.kind == Token::Kind::natural) return out.natural(token.number);
     if (token.kind == Token::Kind::negative) return out.integer(static_cast<std::int64_t>(token.number));
-    if (survives_as_double(token)) return out.real(token.real);
+    // As an integer, a time in seconds would be read in the unit of its field.
+    const bool may_be_time = counts_seconds(token, {.seconds = seconds_per_day});
+    if (survives_as_double(token)) return may_be_time ? out.float64(token.real) : out.real(token.real);
   }
   out.extension(json_extension, json);
 }

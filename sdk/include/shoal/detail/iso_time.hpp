@@ -50,8 +50,14 @@ constexpr std::int64_t days_of_date(std::int64_t year, std::int64_t month, std::
   return era * 146'097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - 719'468;
 }
 
+constexpr bool is_date(std::int64_t year, std::int64_t month, std::int64_t day) {
+  return month > 0 && day > 0 && days_of_date(year, month, day) < days_of_date(year, month + 1, 1);
+}
+
 // Accepts `2013-01-31`, optionally followed by `T` or a space, `05:40`, `05:40:00` or `05:40:00.25`, and a
-// zone: `Z`, `+01`, `+0100` or `+01:00`. A time without a zone is in UTC.
+// zone: `Z`, `UTC`, `GMT`, `+01`, `+0100`, `+01:00` or `+00:09:21`. A time without a zone is in UTC. The
+// zone may follow a space, and precede a name, as in `+01:00[Europe/Paris]` and `+0100 CET`. A name by itself
+// is refused, because it leaves the instant open when clocks are set back.
 class IsoTimeParser {
  public:
   static std::optional<Instant> parse(std::string_view text) {
@@ -59,7 +65,8 @@ class IsoTimeParser {
     Instant time{.seconds = parser.date() * seconds_per_day};
     if (parser.take('T') || parser.take('t') || parser.take(' ')) {
       parser.add_time_of_day(time);
-      time.seconds -= parser.zone_offset();
+      if (!parser.rest_.empty()) time.seconds -= parser.zone_offset();
+      if (!parser.rest_.empty()) parser.skip_zone_name();
     }
     if (!parser.is_valid_ || !parser.rest_.empty()) return std::nullopt;
     return time;
@@ -69,14 +76,20 @@ class IsoTimeParser {
   explicit IsoTimeParser(std::string_view text) : rest_(text) {}
 
   std::int64_t date() {
-    const std::int64_t year = digits<4>(9999);
+    const std::int64_t year = take('+') ? long_year() : take('-') ? -long_year() : digits<4>(9999);
     require(take('-'));
     const std::int64_t month = digits<2>(12);
     require(take('-'));
     const std::int64_t day = digits<2>(31);
-    const std::int64_t days = days_of_date(year, month, day);
-    require(month > 0 && day > 0 && days < days_of_date(year, month + 1, 1));
-    return days;
+    require(is_date(year, month, day));
+    return days_of_date(year, month, day);
+  }
+
+  // After a sign, a year has up to nine digits, as in Java.
+  std::int64_t long_year() {
+    std::int64_t year = digits<4>(9999);
+    for (int count = 4; count < 9 && is_at_digit(); ++count) year = year * 10 + digits<1>(9);
+    return year;
   }
 
   // A leap second counts as the second after it.
@@ -92,12 +105,25 @@ class IsoTimeParser {
   }
 
   std::int64_t zone_offset() {
+    take(' ');
     if (take('Z') || take('z')) return 0;
+    if (rest_ == "UTC" || rest_ == "GMT") {
+      rest_ = {};
+      return 0;
+    }
     const std::int64_t sign = take('+') ? 1 : take('-') ? -1 : 0;
-    if (sign == 0) return 0;
+    require(sign != 0);
     const std::int64_t hours = digits<2>(23);
     const std::int64_t minutes = take(':') || is_at_digit() ? digits<2>(59) : 0;
-    return sign * (hours * 3600 + minutes * 60);
+    return sign * (hours * 3600 + minutes * 60 + (take(':') ? digits<2>(59) : 0));
+  }
+
+  // Go writes the offset again if the zone has no abbreviation.
+  void skip_zone_name() {
+    constexpr std::string_view abbreviation = "ABCDEFGHIJKLMNOPQRSTUVWXYZ+-0123456789";
+    require(take(' ') ? rest_.size() >= 3 && rest_.find_first_not_of(abbreviation) == std::string_view::npos
+                      : take('[') && rest_.size() > 1 && rest_.ends_with(']'));
+    rest_ = {};
   }
 
   template <int count>

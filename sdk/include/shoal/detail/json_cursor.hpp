@@ -79,9 +79,10 @@ class JsonCursor {
 
   // Consumes any value, and returns its JSON text.
   std::string_view value() {
-    const std::string_view text = token(grammar().value(start(), 32).end);
-    if (text.empty()) fail("expected a JSON value of at most 32 levels");
-    return text;
+    const JsonGrammar::Value value = grammar().value(start(), 32);
+    if (value.end != nullptr) return token(value.end);
+    skip_to(value.fault);
+    fail("expected a JSON value of at most 32 levels");
   }
   void skip() { value(); }
 

@@ -1,6 +1,7 @@
 #pragma once
 // The decoder of shoal::json. It makes a single pass over the text, and needs no padding after it.
 
+#include <algorithm>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "shoal/buffer.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/json_grammar.hpp"
 #include "shoal/detail/json_number.hpp"
 #include "shoal/detail/json_writer.hpp"
@@ -24,7 +26,6 @@ class JsonParser : public ReadCursor {
   static constexpr bool predicts_keys = true;
 
   explicit JsonParser(std::string_view text) : ReadCursor(text) {
-    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
     if (text.starts_with(byte_order_mark)) at_ += byte_order_mark.size();
   }
 
@@ -125,8 +126,9 @@ class JsonParser : public ReadCursor {
     const char* const at = grammar().space(at_);
     if (at != end_ && (*at == '{' || *at == '[')) {
       const JsonGrammar::Value value = grammar().value(at, levels_left());
+      at_ = value.end != nullptr ? value.end : value.fault;
       if (value.is_too_deep) fail_too_deep();
-      finish_token(at, value.end);
+      if (value.end == nullptr) malformed(at_, "a malformed array or object");
     } else {
       finish_token(at, grammar().scalar(at));
     }
@@ -228,7 +230,6 @@ class JsonParser : public ReadCursor {
   [[noreturn, gnu::cold, gnu::noinline]] void malformed_token(const char* at) const {
     if (grammar().is_at(at, '"'))
       malformed(at, "a string has invalid UTF-8, an invalid escape, a control character or no closing quote");
-    if (grammar().is_at(at, '{') || grammar().is_at(at, '[')) malformed(at, "a malformed array or object");
     malformed(at, "expected a value");
   }
 
@@ -259,6 +260,7 @@ template <class Library>
   } catch (const EncodeError&) {
     shown.clear();  // the operator may be repairing just that
   }
+  std::stable_sort(shown.begin(), shown.end(), [](const auto& a, const auto& b) { return a.json < b.json; });
   decode_json<Library>(text, value, {.input = Input::settings, .is_description = true, .shown = shown});
 }
 

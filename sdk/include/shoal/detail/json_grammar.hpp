@@ -78,39 +78,42 @@ class JsonGrammar {
   struct Value {
     const char* end = nullptr;
     bool is_too_deep = false;
+    const char* fault = nullptr;  // the first token that is malformed, misplaced or too deep
   };
 
   // `levels` is the maximum nesting depth, at most 32.
   [[gnu::noinline]] Value value(const char* at, unsigned levels) const {
     std::uint32_t objects = 0;  // one bit per level, set for an object
     unsigned depth = 0;
+    const char* token = nullptr;  // the start of the latest scalar, key or colon
     do {
       at = space(at);
       const bool is_object = is_at(at, '{');
       if (is_object || is_at(at, '[')) {
-        if (depth++ == levels) return {.is_too_deep = true};
+        if (depth++ == levels) return {.is_too_deep = true, .fault = at};
         objects = objects << 1 | (is_object ? 1U : 0U);
         at = space(at + 1);
         if (!is_at(at, is_object ? '}' : ']')) {
-          if (is_object) at = key(at);
+          if (is_object) at = key(at, token);
           continue;
         }
       } else {
+        token = at;
         at = scalar(at);
-        if (at == nullptr) return {};
+        if (at == nullptr) break;
       }
       for (; depth > 0; --depth, objects >>= 1) {
         const bool in_object = (objects & 1) != 0;
         at = space(at);
         if (is_at(at, ',')) {
-          at = in_object ? key(at + 1) : at + 1;
+          at = in_object ? key(at + 1, token) : at + 1;
           break;
         }
-        if (!is_at(at, in_object ? '}' : ']')) return {};
+        if (!is_at(at, in_object ? '}' : ']')) return {.fault = at};
         ++at;
       }
     } while (depth > 0 && at != nullptr);
-    return {.end = at};
+    return {.end = at, .fault = at == nullptr ? token : nullptr};
   }
 
  private:
@@ -133,10 +136,11 @@ class JsonGrammar {
     return digits(is_at(at, '+') || is_at(at, '-') ? at + 1 : at);
   }
 
-  const char* key(const char* at) const {
-    at = string(space(at));
+  const char* key(const char* at, const char*& token) const {
+    token = space(at);
+    at = string(token);
     if (at == nullptr) return nullptr;
-    at = space(at);
+    token = at = space(at);
     return is_at(at, ':') ? at + 1 : nullptr;
   }
 

@@ -89,6 +89,10 @@ class ReadCursor {
     fail_at(at_, path.empty() ? "" : "field '" + path + "': ", reason);
   }
 
+  [[noreturn, gnu::cold, gnu::noinline]] void mismatch(std::string_view expected, Token::Kind found) const {
+    fail(std::string("expected ").append(expected).append(", found ").append(to_string(found)));
+  }
+
  protected:
   unsigned levels_left() const { return depth_max - depth_; }
 

@@ -12,12 +12,11 @@
 //   AnyValue keep()                 like `skip`, but returns a copy of the value
 //   void finish()                   rejects trailing bytes
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
-#include <cmath>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -25,12 +24,11 @@
 #include <utility>
 
 #include "shoal/detail/byte_escapes.hpp"
-#include "shoal/detail/iso_time.hpp"
-#include "shoal/detail/json_number.hpp"
-#include "shoal/detail/msgpack_timestamp.hpp"
+#include "shoal/detail/number_reader.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/read_cursor.hpp"
+#include "shoal/detail/time_spellings.hpp"
 #include "shoal/detail/value_slots.hpp"
 #include "shoal/detail/words.hpp"
 
@@ -68,10 +66,10 @@ class ValueReader {
         *static_cast<bool*>(slot.value) = token.number != 0;
         return;
       case Kind::integer:
-        return slot.target->assign_integer(slot.value, integer_of(token, *slot.target));
+        return slot.target->assign_integer(slot.value, numbers().integer(token, *slot.target));
       case Kind::real32:
       case Kind::real64:
-        return slot.target->assign_real(slot.value, real_of(token, *slot.target));
+        return slot.target->assign_real(slot.value, numbers().real(token, *slot.target));
       case Kind::text:
         if (token.kind != Token::Kind::bytes) expect(token, Token::Kind::text);
         return assign_text(slot, token.text);
@@ -109,11 +107,9 @@ class ValueReader {
   [[gnu::noinline]] void read_any(ValueSlot slot, const char* start) {
     in_.rewind(start);
     AnyValue& any = *static_cast<AnyValue*>(slot.value) = in_.keep();
-    for (const ShownAny& shown : options_.shown) {
-      if (shown.json != any.bytes) continue;
-      any = shown.value;
-      return;
-    }
+    const auto shown = std::partition_point(options_.shown.begin(), options_.shown.end(),
+                                            [&any](const ShownAny& one) { return one.json < any.bytes; });
+    if (shown != options_.shown.end() && shown->json == any.bytes) any = shown->value;
   }
 
   // Appending is about twice as fast as assigning, which allows for overlap.
@@ -125,47 +121,6 @@ class ValueReader {
       unescape_bytes(value);
   }
 
-  [[gnu::always_inline]] std::uint64_t integer_of(const Token& token, const Target& target) const {
-    std::uint64_t number = token.number;
-    bool is_negative = token.kind == Token::Kind::negative;
-    if (!is_negative && token.kind != Token::Kind::natural) {
-      if (!is_exact_integer(token)) mismatch("an integer", token.kind);
-      number = static_cast<std::uint64_t>(static_cast<std::int64_t>(token.real));
-      is_negative = token.real < 0;
-    }
-    if (is_negative ? static_cast<std::int64_t>(number) < target.min : number > target.max)
-      in_.fail("the integer is out of the field's range");
-    return number;
-  }
-
-  [[gnu::always_inline]] double real_of(const Token& token, const Target& target) const {
-    const auto integer = static_cast<std::int64_t>(token.number);
-    if (token.kind == Token::Kind::negative || token.kind == Token::Kind::natural) {
-      const bool is_large = (integer < 0) != (token.kind == Token::Kind::negative);
-      // Converting through a double would round twice.
-      if (target.kind == Kind::real32)
-        return is_large ? static_cast<float>(token.number) : static_cast<float>(integer);
-      return is_large ? static_cast<double>(token.number) : static_cast<double>(integer);
-    }
-    if (token.kind != Token::Kind::real) return non_finite_of(token);
-    return target.kind == Kind::real32 ? narrow(token) : token.real;
-  }
-
-  [[gnu::noinline]] float narrow(Token token) const {
-    const float number = float_of(token);
-    if (std::isinf(number) && !std::isinf(token.real)) in_.fail("the number is out of the field's range");
-    return number;
-  }
-
-  [[gnu::noinline, gnu::cold]] double non_finite_of(Token token) const {
-    if (options_.is_description || options_.input == Input::message) {
-      if (token.text == "NaN") return std::numeric_limits<double>::quiet_NaN();
-      if (token.text == "Infinity") return std::numeric_limits<double>::infinity();
-      if (token.text == "-Infinity") return -std::numeric_limits<double>::infinity();
-    }
-    mismatch("a number", token.kind);
-  }
-
   // Stored data may still contain numbers, written before the enum had SHOAL_ENUM.
   [[gnu::noinline]] void assign_enumerator(ValueSlot slot, Token token) const {
     const Target& target = *slot.target;
@@ -174,28 +129,33 @@ class ValueReader {
       expect(token, Token::Kind::text);
       index = index_of(token.text, target.names);
     } else {
-      const std::uint64_t number = integer_of(token, target);
+      const std::uint64_t number = numbers().integer(token, target);
       while (index < target.names.size() && target.enumerators[index] != number) ++index;
     }
     if (index == target.names.size()) fail_with_names("expected one of: ", target);
     target.assign_integer(slot.value, target.enumerators[index]);
   }
 
-  [[gnu::noinline]] void assign_time(ValueSlot slot, Token token) const {
-    if (const bool is_text = token.kind == Token::Kind::text;
-        is_text || token.kind == Token::Kind::extension) {
-      const auto time = is_text ? IsoTimeParser::parse(token.text) : instant_of_timestamp(token.text);
-      if (!time && is_text) in_.fail("expected an ISO 8601 time, such as 2013-01-31T05:40:00Z");
-      if (!time) in_.fail("the extension is not a valid timestamp");
-      const std::optional<std::int64_t> ticks = ticks_of(*time, slot.target->tick);
-      if (!ticks) in_.fail("the time is out of the field's range");
-      token = {.kind = *ticks < 0 ? Token::Kind::negative : Token::Kind::natural,
-               .number = static_cast<std::uint64_t>(*ticks)};
-    } else if (token.kind != Token::Kind::natural && token.kind != Token::Kind::negative &&
-               token.kind != Token::Kind::real) {
-      mismatch("an ISO 8601 time or an integer", token.kind);
+  [[gnu::noinline]] void assign_time(ValueSlot slot, Token token) {
+    const Target& target = *slot.target;
+    if (token.kind != Token::Kind::array)
+      return target.assign_integer(slot.value, numbers().time(token, target));
+    const char* const problem = "expected a time as [year, month, day, hour, minute, second, nanosecond]";
+    target.assign_integer(slot.value, numbers().ticks(time_of_array(token.number), target, problem));
+  }
+
+  // The array may end after the day, the minute or the second.
+  std::optional<Instant> time_of_array(std::uint64_t size) {
+    TimeParts parts{};
+    std::size_t count = 0;
+    bool is_valid = true;
+    for (; is_valid && in_.has_element(size, count); ++count) {
+      const Token part = in_.next();
+      is_valid = count < parts.size() && part.kind == Token::Kind::natural &&
+                 std::cmp_less_equal(part.number, time_parts_max[count]);
+      if (is_valid) parts[count] = static_cast<std::int64_t>(part.number);
     }
-    slot.target->assign_integer(slot.value, integer_of(token, *slot.target));
+    return is_valid && count != 4 ? instant_of_parts(parts) : std::nullopt;
   }
 
   [[gnu::noinline]] void assign_bytes(ValueSlot slot, std::string_view bytes) const {
@@ -248,14 +208,15 @@ class ValueReader {
         {boolean, "boolean"}, {natural, "integer"}, {negative, "integer"}, {natural, "number"},
         {negative, "number"}, {real, "number"},     {text, "string"},      {bytes, "string"},
         {text, "time"},       {text, "number"},     {array, "array"},      {bytes, "array"},
-        {extension, "time"}};
+        {extension, "time"},  {text, "integer"},    {natural, "time"},     {negative, "time"},
+        {real, "time"},       {array, "time"}};
     for (const auto& [kind, name] : choices) {
       if (kind != token.kind || options_.input != Input::message) continue;
       const std::size_t index = index_of(name, slot.target->names);
       if (index < slot.target->names.size())
         return assign(slot.target->child(slot.value, index), token, start);
     }
-    mismatch("an object", token.kind);
+    in_.mismatch("an object", token.kind);
   }
 
   // Error messages may quote the keys of settings, but not those of other input, such as a Kafka record.
@@ -295,7 +256,7 @@ class ValueReader {
       return assign_enumerator(slot, is_number ? token : Token{.kind = Token::Kind::text, .text = text});
     }
     if (!is_integer) in_.fail("the key is not an integer");
-    target.assign_integer(slot.value, integer_of(token, target));
+    target.assign_integer(slot.value, numbers().integer(token, target));
   }
 
   // Most structs need only one word for the set of their fields, and a quarter of the stack.
@@ -450,12 +411,10 @@ class ValueReader {
   }
 
   [[gnu::always_inline]] void expect(const Token& token, Token::Kind kind) const {
-    if (token.kind != kind) mismatch(to_string(kind), token.kind);
+    if (token.kind != kind) in_.mismatch(to_string(kind), token.kind);
   }
 
-  [[noreturn, gnu::cold, gnu::noinline]] void mismatch(std::string_view expected, Token::Kind found) const {
-    in_.fail(std::string("expected ").append(expected).append(", found ").append(to_string(found)));
-  }
+  [[gnu::always_inline]] NumberReader numbers() const { return {in_, options_}; }
 
   [[noreturn, gnu::cold]] void fail_with_names(std::string text, const Target& target) const {
     for (const std::string_view& name : target.names)

@@ -51,7 +51,7 @@ struct ReadOptions {
   Input input = Input::message;
   PreservedFields* preserved = nullptr;  // receives the unknown fields of stored input; may be null
   bool is_description = false;           // the input is JSON that was written with Unwritable::escape
-  std::span<const ShownAny> shown = {};  // what an Any becomes if it has the same text
+  std::span<const ShownAny> shown = {};  // what an Any with the same text becomes; sorted by text
 };
 
 struct Target;
@@ -108,6 +108,7 @@ struct Target {
   void (*assign_real)(void* value, double number) = nullptr;
   const std::uint64_t* enumerators = nullptr;  // one for each name
   TickLength tick = {};
+  bool is_duration = false;  // a number that counts `tick`s
 
   // A container.
   std::size_t size = 0;      // of a tuple
@@ -246,6 +247,9 @@ constexpr Target make_number_target() {
   } else if constexpr (TimePoint<T>) {
     target.kind = Target::Kind::time;
     target.tick = {T::period::num, T::period::den};
+  } else if constexpr (Duration<T>) {
+    target.tick = {T::period::num, T::period::den};
+    target.is_duration = T::period::den == 1 || (T::period::num == 1 && ns_per_second % T::period::den == 0);
   }
   return target;
 }
