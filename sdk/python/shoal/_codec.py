@@ -3,6 +3,7 @@
 import builtins
 import math
 import operator
+import re
 from collections import deque
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -10,6 +11,7 @@ from typing import Any
 import msgspec
 
 from ._turn import BYTES, JSON
+from ._zones import as_local, as_utc, zoned
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 MS = timedelta(milliseconds=1)
@@ -17,13 +19,10 @@ MS = timedelta(milliseconds=1)
 DECODE_ERRORS = (msgspec.DecodeError, UnicodeDecodeError, RecursionError)
 # Python has frozendict since 3.15. It is not a subclass of dict.
 DICTS: tuple[type[dict[Any, Any]], ...] = (dict, getattr(builtins, "frozendict", dict))
+# Finds the end of a time without a zone in JSON.
+_find_zoneless = re.compile(rb'T[\d:.]{8,}+"').search
 
 Id = str | int | bytes
-
-
-def is_model(cls: object) -> bool:
-    """Whether this is a model or a dataclass of pydantic, which need not be installed."""
-    return isinstance(cls, type) and hasattr(cls, "__pydantic_validator__")
 
 
 def to_plain(value: Any) -> Any:
@@ -32,7 +31,8 @@ def to_plain(value: Any) -> Any:
     if cls.__module__ == "numpy" and cls.__name__ != "ndarray" and hasattr(value, "dtype"):
         # Finer times would become integers.
         is_time = value.dtype.kind in "mM"
-        return (value.astype(f"{value.dtype.kind}8[us]") if is_time else value).item()
+        plain = (value.astype(f"{value.dtype.kind}8[us]") if is_time else value).item()
+        return as_utc(plain) if type(plain) is datetime else plain  # NumPy's clock and epoch are in UTC
     if cls.__module__.partition(".")[0] == "pandas":
         if cls.__name__ in ("NAType", "NaTType"):
             return None
@@ -41,6 +41,13 @@ def to_plain(value: Any) -> Any:
         if cls.__name__ == "Timedelta":
             return value.to_pytimedelta()
     return value
+
+
+def from_plain(cls: Any, value: Any) -> Any:
+    """Reverse `to_plain`."""
+    if type(value) is datetime and value.tzinfo and cls.__module__ == "numpy":
+        value = value.astimezone(UTC).replace(tzinfo=None)
+    return cls(value)
 
 
 def _to_sent(value: Any) -> Any:
@@ -104,9 +111,14 @@ def encode_exactly(value: object, *, quote: bytes = b'"') -> bytes:
 
 
 def encode_body(value: object) -> tuple[int, bytes | None]:
+    """Encode an emit. Its readers would take a time without a zone for UTC, but it is local time."""
+    if value is None:
+        return JSON, None
     if isinstance(value, bytes):
         return BYTES, value
-    return JSON, None if value is None else encode(value)
+    body = encode(value)
+    # 84 is the T, for which a search is much faster than with the pattern.
+    return JSON, encode(zoned(value, as_local)) if 84 in body and _find_zoneless(body) else body
 
 
 def encode_id(id: Id) -> bytes:
@@ -124,11 +136,11 @@ def decode_text(text: bytes) -> str:
 
 
 def to_ms(time: datetime | int) -> int:
-    """Return milliseconds since the Unix epoch. A time without a zone is in UTC, as in C++."""
+    """Return milliseconds since the Unix epoch. A time without a zone is local time."""
     if type(time).__module__ == "numpy":
         time = to_plain(time)
     if isinstance(time, datetime):
-        return ((time if time.tzinfo else time.replace(tzinfo=UTC)) - EPOCH) // MS
+        return ((time if time.tzinfo else as_local(time)) - EPOCH) // MS
     return operator.index(time)
 
 

@@ -156,7 +156,8 @@ class Context(Turn, Generic[Settings]):
         time_ms = -1 if timestamp is None else to_ms(timestamp)
         if timestamp is not None and time_ms < 0:
             raise ValueError("a record's timestamp cannot be before 1970")
-        self._produce(sink, raw_key, *encode_body(value), (*headers.items(),) if headers else (), time_ms)
+        codec, body = encode_body(value)
+        self._produce(sink, raw_key, codec, body, (*headers.items(),) if headers else (), time_ms)
 
     def _default_key(self, keeps_key: bool, advice: str) -> bytes | None:
         if (key := self._key(keeps_key)) is ...:

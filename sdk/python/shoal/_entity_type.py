@@ -15,13 +15,14 @@ from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_i
 from ._collection import Collection, TurnRows
 from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
+from ._fields import nested_types
 from ._join_side import JoinSide
 from ._method import Method, Parameter
 from ._operator import Operator, report_inputs
 from ._row_keys import decode_parts
 from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
 from ._turn import JSON, MSGPACK, Turn
-from ._types import Converter, nested_types
+from ._types import Converter
 
 # Takes the turn, the state or None for a new entity, and the input. Returns the new state.
 TurnFunction = Callable[[Turn, bytes | None, Any], bytes]
@@ -252,8 +253,8 @@ class EntityType:
 
     def _turn(self, function: Any, origin: Method | str, body: Parameter | None = None) -> TurnFunction:
         """Return the hot path, in which every call of a Python function is measurable."""
-        codec, decode, plain_classes = self.codec, self.codec.decode_finite, self.codec.plain_classes()
-        run, astuple = _with_rows(function) if self.collections else function, msgspec.structs.astuple
+        codec, decode, is_plain = self.codec, self.codec.decode_finite, self.codec.plain_test()
+        run = _with_rows(function) if self.collections else function
         # Only a handler's turn can expect a reply.
         method = origin if isinstance(origin, Method) else None
 
@@ -279,9 +280,7 @@ class EntityType:
                     raise refused(status, f"send the reply of {method.place}", too_large="it exceeds 1 MiB")
             try:
                 # msgspec encodes whatever a field holds, so in general only decoding shows what comes back.
-                is_plain = plain_classes is not None and (*map(type, astuple(entity)),) == plain_classes
-                if not is_plain or (after := encode_stored(entity)).find(b"null") >= 0:
-                    after = codec.checked(entity)
+                after = encode_stored(entity) if is_plain(entity) else codec.checked(entity)
             except (*DECODE_ERRORS, TypeError, ValueError) as error:
                 raise _unloadable(_place(origin, error), error) from None
             return codec.preserve(after, codec.unknown_in(state)) if state[0] == PRESERVED else after

@@ -19,7 +19,7 @@ from typing import Any
 
 import msgspec
 
-from . import _bridge, _debugging, _method, _metrics, _round_trip, _schemas, _types
+from . import _bridge, _debugging, _fields, _method, _metrics, _schemas, _types, _zones
 from ._context import Context
 from ._entity_type import EntityType, decode_settings, entity_types
 from ._errors import DecodeError, Retry, Status
@@ -137,7 +137,8 @@ class Generation:
         for clear_cache in (
             *getattr(typing, "_cleanups", ()),
             _method.parameter_of_class.cache_clear,
-            _round_trip.forget_classes,
+            _fields.fields_of.cache_clear,
+            _zones.zoned_fields.cache_clear,
             _types.adapter_of.cache_clear,
         ):
             clear_cache()

@@ -1,5 +1,7 @@
 """A marked method of an entity type, with the decoders of its parameters."""
 
+import codecs
+import contextlib
 import dis
 import functools
 import inspect
@@ -20,8 +22,9 @@ from ._errors import AskError, Unfaithful
 from ._plain import plain_test
 from ._redaction import redacted
 from ._round_trip import check_round_trip
+from ._spellings import respelled, with_floats
 from ._turn import BYTES, JSON, MSGPACK
-from ._types import Converter
+from ._types import Converter, has_model
 
 Format = typing.Literal["json", "msgpack", "text"] | Callable[[bytes], object]
 
@@ -55,14 +58,26 @@ def crc32c(name: str) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def _number(text: str, otherwise: Callable[[str], object]) -> object:
-    # Producers such as pandas write the integer 5 as 5.0, which C++ accepts but msgspec does not.
-    digits, _, fraction = text.partition(".")
-    return int(digits) if set(fraction) == {"0"} and len(digits) <= 20 else otherwise(text)
+_decode_keeping_reals = msgspec.json.Decoder(float_hook=msgspec.Raw).decode
 
 
-_whole_number = functools.partial(_number, otherwise=msgspec.Raw)
-_decode_whole_numbers = msgspec.json.Decoder(float_hook=_whole_number).decode
+def _parse_json(body: bytes) -> Any:
+    """Also accept the bare words that `json.dumps` writes for NaN and infinity."""
+    try:
+        return _decode_keeping_reals(body)
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        reason = str(error).replace("was truncated", f"was truncated (byte {len(body)})")
+    try:
+        text = body.decode()
+        if "NaN" in text or "Infinity" in text:
+            return json.loads(text, parse_float=msgspec.Raw)
+    except UnicodeDecodeError as error:
+        reason = f"a string is not valid UTF-8 (byte {error.start})"
+    except json.JSONDecodeError as error:
+        reason = f"JSON is malformed: {error.msg} (byte {len(text[: error.pos].encode())})"
+    except ValueError:
+        reason = "an integer has too many digits"
+    raise msgspec.DecodeError(reason)
 
 
 def _call_decoder(function: Callable[[bytes], object], body: bytes) -> Any:
@@ -120,6 +135,7 @@ class Parameter:
             self.decode_strictly = functools.partial(_call_decoder, format) if callable(format) else built_in
             return
         self.converter = converter = Converter(self.annotation, user)
+        self._is_model = has_model(self.annotation)
         self.codec, self.decode_strictly = JSON, converter.from_json
         if format == "msgpack":
             self.codec, self.decode_strictly = MSGPACK, self._decode_msgpack
@@ -148,20 +164,22 @@ class Parameter:
             return numbers[-1]
 
         data = msgspec.msgpack.decode(body, ext_hook=extension)
-        return self._decode_json(encode(data)) if numbers else self.converter.from_builtins(data)
+        if numbers:
+            return self._decode_json(encode(data))
+        with contextlib.suppress(msgspec.DecodeError):
+            return self.converter.from_builtins(data)
+        return self.converter.from_builtins(respelled(self.converter.info, data, in_model=self._is_model))
 
     def _decode_json(self, body: bytes) -> Any:
         try:
-            return self.converter.from_exact_json(body)
-        except msgspec.DecodeError as error:
-            if b"NaN" not in body and b"Infinity" not in body:
-                return self.converter.from_exact_json(encode(_decode_whole_numbers(body)))
-            try:
-                # `json.dumps` writes these as bare words.
-                data = json.loads(body, parse_float=functools.partial(_number, otherwise=float))
-            except ValueError:
-                raise error from None
-        return self.converter.from_builtins(data)
+            return self.converter.from_json(body)
+        except (msgspec.DecodeError, UnicodeDecodeError):
+            pass
+        data = _parse_json(body.removeprefix(codecs.BOM_UTF8))
+        data = respelled(self.converter.info, data, in_model=self._is_model)
+        if b"NaN" in body or b"Infinity" in body:  # JSON has no such numbers
+            return self.converter.from_builtins(with_floats(data))
+        return self.converter.from_exact_json(encode(data))
 
     def check_sent(self, value: object, body: bytes | None) -> None:
         """Raise TypeError unless the encoded `body` is decoded to the value again."""

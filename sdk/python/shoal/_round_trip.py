@@ -8,18 +8,18 @@ import functools
 import marshal
 import math
 from collections import defaultdict, deque
-from datetime import datetime, time
+from datetime import UTC, datetime, time
 from decimal import Decimal
 from typing import Any
 
-from ._codec import DICTS, is_model, to_plain
+from ._codec import DICTS, from_plain, to_plain
 from ._errors import Unfaithful
-from ._types import field_names
+from ._fields import SCALARS, fields_of
+from ._zones import ADD_ZONE
 
 # marshal writes these exactly, with the classes of their elements, and much faster than Python compares them.
 CONTAINERS = frozenset({list, dict, tuple, set, frozenset})
 WITH_ELEMENTS: tuple[type[Any], ...] = (*DICTS, list, tuple, deque, set, frozenset)
-SCALARS = frozenset({int, float, str, bool, bytes, type(None)})
 TEMPLATE_ADVICE = "make it a field of an entity or a dataclass, whose default has the same one"
 ADVICE = {
     "Counter": "annotate it as a Counter[...]",
@@ -40,14 +40,18 @@ def check_round_trip(before: Any, after: Any) -> None:
     elif cls in SCALARS:
         if before != after and (before == before or after == after):  # NaN equals nothing
             raise _changed(before, after)
-    elif cls in CONTAINERS and _are_identical(before, after):
+    elif (cls is datetime and before.tzinfo is UTC and before == after) or (
+        cls in CONTAINERS and _are_identical(before, after)
+    ):
         pass
     elif isinstance(before, WITH_ELEMENTS):
         _compare_elements(before, after)
-    elif (names := _fields_of(before.__class__)) is not None:
+    elif (names := fields_of(before.__class__)) is not None:
         _compare_fields(before, after, names)
     elif isinstance(before, datetime | time) and before.tzinfo and before.tzinfo.utcoffset(None) is None:
         raise Unfaithful("would lose its time zone: use .astimezone(datetime.UTC)")
+    elif isinstance(before, datetime) and before.tzinfo is None and after.tzinfo:
+        raise Unfaithful(f"has no time zone, and would come back as UTC: {ADD_ZONE}")
     elif str(before) != str(after) if cls is Decimal else before != after and before == before:
         raise _changed(before, after)
 
@@ -68,7 +72,9 @@ def _compare_converted(before: Any, after: Any) -> None:
     if type(plain) is int and type(after) is float:
         if plain != after:
             raise _changed(before, after)
-    elif type(plain) is type(after) and (plain is None or plain != plain or type(before)(plain) == before):
+    elif type(plain) is type(after) and (
+        plain is None or plain != plain or from_plain(type(before), plain) == before
+    ):
         check_round_trip(plain, after)
     elif type(plain) is float and after is None and not math.isfinite(plain):
         raise Unfaithful("is NaN or infinite, but would come back as None: convert it to None or a string")
@@ -115,12 +121,6 @@ def _compare_elements(before: Any, after: Any) -> None:
         raise
 
 
-@functools.cache
-def _fields_of(cls: Any) -> frozenset[str] | None:
-    names = getattr(cls, "__pydantic_fields__", None) or field_names(cls)
-    return frozenset(names) if names or is_model(cls) or hasattr(cls, "__dataclass_fields__") else None
-
-
 def _compare_fields(before: Any, after: Any, names: frozenset[str]) -> None:
     # A dataclass without slots accepts any attribute. A private one, or a cached property, is a cache.
     attributes = getattr(before, "__dict__", None)
@@ -135,8 +135,3 @@ def _compare_fields(before: Any, after: Any, names: frozenset[str]) -> None:
         except Unfaithful as error:
             error.path = f".{name}{error.path}"
             raise
-
-
-def forget_classes() -> None:
-    """Drop the references to a module's classes."""
-    _fields_of.cache_clear()

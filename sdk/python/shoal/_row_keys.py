@@ -7,6 +7,7 @@ from typing import Any
 
 from ._aliases import without_aliases
 from ._codec import decode_text, encode_id, from_ms, to_ms
+from ._zones import ADD_ZONE
 
 TEXT_TAG, ZERO_TAG = 0x02, 0x20
 # The stored shapes of parts.
@@ -26,6 +27,8 @@ def encode_integer(number: int) -> bytes:
 
 def encode_part(kind: type, part: Any) -> bytes:
     if kind is not str:
+        if isinstance(part, datetime) and part.tzinfo is None:
+            raise TypeError(f"the key has no time zone: {ADD_ZONE}")
         return encode_integer(to_ms(part) if kind is datetime else operator.index(part))
     if not isinstance(part, str):
         raise TypeError(f"the key must be a str, not {type(part).__name__}")

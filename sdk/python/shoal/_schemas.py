@@ -8,8 +8,9 @@ from typing import Any
 import msgspec
 from msgspec import inspect
 
-from ._codec import encode, is_model
+from ._codec import encode
 from ._entity_type import EntityType
+from ._fields import is_model
 from ._row_keys import INT64, TIME
 from ._stored import STRUCTS, removed_fields
 from ._turn import BYTES

@@ -4,23 +4,25 @@ msgspec skips unknown fields, so they are split off before decoding, and merged 
 C++, that is impossible inside a container, whose elements have no stable path.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any, get_origin
 
 import msgspec
 from msgspec import inspect
 
 from ._codec import DECODE_ERRORS, encode_exactly, encode_stored, to_builtins
+from ._fields import nested_types
 from ._round_trip import check_round_trip
-from ._types import Converter, is_optional, nested_types
+from ._types import Converter, is_optional
 from ._versions import Version, Versions
 
 STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
+# Conditions on the value `{0}`. NaN and the infinities fail the one for floats.
 PLAIN = (
-    (inspect.IntType(), int),
-    (inspect.FloatType(), float),
-    (inspect.StrType(), str),
-    (inspect.BoolType(), bool),
+    (inspect.IntType(), "type({0}) is int"),
+    (inspect.FloatType(), "type({0}) is float and {0} - {0} == 0.0"),
+    (inspect.StrType(), "type({0}) is str"),
+    (inspect.BoolType(), "type({0}) is bool"),
 )
 # The first byte, a space, of a state that has unknown fields. The bridge does not save it.
 PRESERVED = 0x20
@@ -117,16 +119,22 @@ class StateCodec:
         converter = stored_converter(cls, f"a field of {cls.__name__}")
         self.info = converter.info
         self.versions = Versions(self, older, StateCodec, cls.__name__)
-        self.decode, self.decode_finite = converter.from_exact_json, converter.from_json
+        # `decode_finite` is for a state that `load` or `checked` has returned.
+        self.decode, self.decode_finite = converter.from_exact_json, converter.from_own_json
         self._has_structs = sum(isinstance(one, STRUCTS) for one in nested_types(self.info)) > 1
 
-    def plain_classes(self) -> tuple[type, ...] | None:
-        """Return the classes of the fields, if JSON holds every finite value of each one exactly."""
+    def plain_test(self) -> Callable[[object], bool]:
+        """Return a test for a state that has only scalars, all of which JSON holds exactly."""
         if not isinstance(self.info, inspect.StructType) or hasattr(self.info.cls, "__post_init__"):
-            return None
-        kinds = [field.type for field in self.info.fields]
-        classes = tuple(cls for kind in kinds for plain, cls in PLAIN if kind == plain)
-        return classes if len(classes) == len(kinds) else None
+            return lambda _: False
+        conditions = [
+            next((text for plain, text in PLAIN if field.type == plain), "False").format(
+                f"state.{field.name}"
+            )
+            for field in self.info.fields
+        ]
+        test: Callable[[object], bool] = eval(f"lambda state: {' and '.join(conditions) or True}")
+        return test
 
     def checked(self, value: object) -> bytes:
         """Return the bytes to store. Raises unless `decode` would give the value back."""

@@ -9,7 +9,7 @@ import dataclasses
 import functools
 import types
 import typing
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import Annotated, Any
 
@@ -17,9 +17,11 @@ import msgspec
 from msgspec import inspect
 
 from ._aliases import rebuilt, without_aliases
-from ._codec import DECODE_ERRORS, DICTS, is_model
+from ._codec import DECODE_ERRORS, DICTS, from_plain
 from ._errors import Unfaithful
+from ._fields import field_names, is_model, nested_types, set_field
 from ._redaction import describe_pydantic_error, redacted
+from ._zones import OPAQUE, adding_utc, check_defaults, has_times
 
 NUMPY_KINDS = dict(b=bool, i=int, u=int, f=float, U=str)
 # These are known by name, because NumPy deprecates making one without a unit.
@@ -81,7 +83,7 @@ def _validate(method: Any, data: Any, **options: Any) -> Any:
 
 def _construct(cls: Any, value: object) -> Any:
     try:
-        return cls(value)
+        return from_plain(cls, value)
     except (ValueError, OverflowError):
         # NumPy and pandas quote the value.
         raise ValueError(f"Invalid `{cls.__name__}`") from None
@@ -110,23 +112,6 @@ def _build(hint: Any, data: Any, *, strict: bool = True) -> Any:
     return _construct(cls, value)
 
 
-def inner_types(info: inspect.Type) -> list[inspect.Type]:
-    """Return the types of which a type directly consists."""
-    inner = [getattr(info, name, None) for name in ("type", "key_type", "value_type", "item_type")]
-    inner += [*getattr(info, "types", ()), *getattr(info, "item_types", ())]
-    return [*filter(None, inner), *(field.type for field in getattr(info, "fields", ()))]
-
-
-def nested_types(info: inspect.Type, *, enters_models: bool = True) -> Iterator[inspect.Type]:
-    """Yield a type, which may be recursive, and all types below it."""
-    seen, waiting = set(), [info]
-    while waiting:
-        if id(one := waiting.pop()) not in seen:
-            seen.add(id(one))
-            yield one
-            waiting += inner_types(one) if enters_models or not is_model(getattr(one, "cls", 0)) else ()
-
-
 def is_optional(info: inspect.Type) -> bool:
     if isinstance(info, inspect.Metadata):
         return is_optional(info.type)
@@ -148,23 +133,21 @@ class _Inspector:
             return self._expand(inspect.type_info(with_stand_ins(hint)))
         except TypeError:
             if has_model(hint):
-                return inspect.AnyType()  # such as a union of models
+                return OPAQUE  # such as a union of models
             raise
 
     def _validated_info(self, hint: Any) -> inspect.Type:
         try:
             info = self.info(without_aliases(hint))
         except TypeError:
-            return inspect.AnyType()
-        return (
-            inspect.AnyType() if any(type(one) is inspect.CustomType for one in nested_types(info)) else info
-        )
+            return OPAQUE
+        return OPAQUE if any(type(one) is inspect.CustomType for one in nested_types(info)) else info
 
     def _model(self, cls: Any) -> inspect.Type:
         if getattr(cls, "__pydantic_root_model__", False):
             return self._validated_info(cls.model_fields["root"].annotation)
         if getattr(cls, "model_config", {}).get("extra") == "allow":
-            return inspect.AnyType()
+            return OPAQUE
         self._structs[cls] = info = inspect.DataclassType(cls, ())
         info.fields = tuple(
             inspect.Field(name, name, self._validated_info(field.annotation), field.is_required())
@@ -218,20 +201,6 @@ class _Default:
         return self.field.default
 
 
-def field_names(cls: type) -> list[str]:
-    """Return the fields of a dataclass, a Struct or an attrs class, and none for any other class."""
-    if issubclass(cls, msgspec.Struct):
-        return list(cls.__struct_fields__)
-    fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else getattr(cls, "__attrs_attrs__", ())
-    return [field.name for field in fields]
-
-
-def _set_field(value: Any, name: str, content: object) -> None:
-    (msgspec.structs.force_setattr if isinstance(value, msgspec.Struct) else object.__setattr__)(
-        value, name, content
-    )
-
-
 def _check_constraints(cls: type, name: str) -> None:
     def has_constraint(hint: Any) -> bool:
         parts = typing.get_args(hint)
@@ -266,33 +235,43 @@ class Converter:
         self.has_models = has_model(annotation) or any(
             is_model(getattr(one, "cls", 0)) for one in nested_types(self.info)
         )
-        # Its errors may quote a value, so a caller reports only those of `from_exact_json`.
-        self.from_json: Callable[[bytes], Any]
         self._adapter = adapter_of(annotation) if has_model(annotation) else None
+        self._lenient: Callable[[bytes], Any] | None = None
+        self.from_builtins: Callable[[object], Any] = self._convert_builtins
+        # Only for JSON that this SDK has written, in which all times have their zone.
+        self.from_own_json: Callable[[bytes], Any]
         if self._adapter:
-            self.from_json = functools.partial(_validate, self._adapter.validate_json)
-            return
-        for one in nested_types(self.info, enters_models=False):
-            self._prepare(one, user)
-        lenient_hook = functools.partial(_build, strict=False)
-        self._lenient = msgspec.json.Decoder(annotation, strict=False, dec_hook=lenient_hook)
-        self.from_json = decode = msgspec.json.Decoder(annotation, dec_hook=_build).decode
-        if self._needs_finish:
-            self.from_json = lambda json: self._finish(decode(json))
+            self.from_own_json = functools.partial(_validate, self._adapter.validate_json)
+        else:
+            for one in nested_types(self.info, enters_models=False):
+                self._prepare(one, user)
+            self._lenient, self.from_own_json = self._decoder(strict=False), self._decoder(strict=True)
+        # Its errors may quote a value, so a caller reports only those of `from_exact_json`.
+        self.from_json = self.from_own_json
+        if has_times(self.info):
+            check_defaults(self.info)
+            self.from_json = adding_utc(self.from_json, self.info)
+            self.from_builtins = adding_utc(self.from_builtins, self.info)
+            self._lenient = self._lenient and adding_utc(self._lenient, self.info)
 
     def from_exact_json(self, json: bytes) -> Any:
         """Like `from_json`, which is faster, but also accepts all results of `encode_exactly`."""
         try:
             return self.from_json(json)
         except DECODE_ERRORS as error:
-            if self._adapter or not (b'"NaN"' in json or b'Infinity"' in json):
+            if not self._lenient or not (b'"NaN"' in json or b'Infinity"' in json):
                 raise redacted(error) from None
         try:
-            return self._finish(self._lenient.decode(json))
+            return self._lenient(json)
         except DECODE_ERRORS as error:
             raise redacted(error) from None
 
-    def from_builtins(self, data: object) -> Any:
+    def _decoder(self, *, strict: bool) -> Callable[[bytes], Any]:
+        hook = _build if strict else functools.partial(_build, strict=False)
+        decode = msgspec.json.Decoder(self.annotation, strict=strict, dec_hook=hook).decode
+        return (lambda json: self._finish(decode(json))) if self._needs_finish else decode
+
+    def _convert_builtins(self, data: object) -> Any:
         if self._adapter:
             return _validate(self._adapter.validate_python, data, strict=False)
         try:
@@ -334,7 +313,7 @@ class Converter:
             return value
         for name, template in self._templates.get(type(value), {}).items():
             if type(content := getattr(value, name)) is type(template) is collections.deque:
-                _set_field(value, name, collections.deque(content, template.maxlen))
+                set_field(value, name, collections.deque(content, template.maxlen))
             elif type(content) is type(template):
                 content.default_factory = template.default_factory
         parts = value.values() if isinstance(value, DICTS) else [getattr(value, name) for name in names]
@@ -350,4 +329,4 @@ class Converter:
             given = {name: one for name, one in given.items() if type(one).__name__ != "FieldInfo"}
             valid = _validate(adapter_of(value.__class__).validate_python, given, strict=False)
             for name in names:
-                _set_field(value, name, getattr(valid, name))
+                set_field(value, name, getattr(valid, name))

@@ -206,7 +206,7 @@ def test_an_integer_may_have_a_fraction_of_zero():
     kit = Kit(cards)
     kit.send(cards.CardHolder.set_limit, "c", b"-9007199254740993.00")
     assert kit.state(cards.CardHolder, "c").limit == -9007199254740993
-    for body in (b"5.5", b"5.0e-1", b'"5"'):
+    for body in (b"5.5", b"5.0e-1", b'"5.5"'):
         with pytest.raises(shoal.DecodeError, match="message 'set-limit': Expected `int`"):
             kit.send(cards.CardHolder.set_limit, "c", body)
 

@@ -48,7 +48,7 @@ class Refund:
     email: Annotated[str, pydantic.AfterValidator(str.lower)] = ""
 
 
-TIMES = st.datetimes(datetime(1700, 1, 1), datetime(2200, 1, 1), timezones=st.sampled_from([None, UTC]))
+TIMES = st.datetimes(datetime(1700, 1, 1), datetime(2200, 1, 1), timezones=st.just(UTC))
 SPANS = st.timedeltas(timedelta(days=-9999), timedelta(days=9999))
 NUMBERS = st.integers(-(2**63), 2**63 - 1)
 KEYS = [(str, st.text()), (int, NUMBERS), (Colour, st.sampled_from(Colour)), (date, st.dates())]
@@ -67,7 +67,7 @@ LEAVES = [
     (numpy.int16, st.integers(-99, 99).map(numpy.int16)),
     (numpy.bool_, st.booleans().map(numpy.bool_)),
     (numpy.datetime64, TIMES.map(lambda one: numpy.datetime64(one.replace(tzinfo=None)))),
-    (pandas.Timestamp, st.integers(0, 2**62).map(pandas.Timestamp)),
+    (pandas.Timestamp, st.integers(0, 2**62).map(lambda ns: pandas.Timestamp(ns, tz=UTC))),
     (pandas.Timedelta, SPANS.map(pandas.Timedelta)),
     (Payment, st.builds(Payment, cents=st.integers(1, 99), eMail=st.sampled_from(["A@b", ""]))),
     (Refund, st.builds(Refund, st.integers(1, 99))),
@@ -219,7 +219,7 @@ def test_the_error_has_the_field_and_its_line(kit_of):
         (float, 3, 3.0),
         (dict[int, Any], {numpy.int64(1): numpy.bool_(True)}, {1: True}),
         (datetime, pandas.Timestamp("2025-01-01", tz="UTC"), datetime(2025, 1, 1, tzinfo=UTC)),
-        (datetime, numpy.datetime64("2025-01-01T00:00:00", "ns"), datetime(2025, 1, 1)),
+        (datetime, numpy.datetime64("2025-01-01T00:00:00", "ns"), datetime(2025, 1, 1, tzinfo=UTC)),
         (list[datetime | None], [pandas.NaT, pandas.NA], [None, None]),
     ],
 )
