@@ -40,7 +40,8 @@ struct SchemaDocument {
   std::optional<std::uint32_t> id{};
   std::optional<std::vector<Reference>> references{};
   std::optional<RuleSet> rules{};
-  SHOAL_FIELDS(SchemaDocument, schema, (type, "schemaType"), id, references, (rules, "ruleSet"))
+  std::optional<std::string> subject{};  // it begins with its context, such as ":.prod:", if it has one
+  SHOAL_FIELDS(SchemaDocument, schema, (type, "schemaType"), id, references, (rules, "ruleSet"), subject)
 };
 
 struct RegisteredSchema {

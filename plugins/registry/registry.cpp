@@ -30,7 +30,8 @@ struct Registry {
   const Settings settings;
   RestClient client;
   RegistryApi api{client};
-  SchemaCache cache{[this](SchemaId id) { return api.compile(api.by_id(id)); }, settings.unknown_schemas};
+  SchemaCache cache{[this](SchemaKey key) { return api.compile(api.by_id(key.id(), key.subject())); },
+                    settings.unknown_schemas};
 };
 
 class RegistryFormat {
@@ -77,7 +78,7 @@ class RegistryFormat {
   std::string_view read(const FormatInput& input, const Convert& convert) {
     Frame frame(input);
     try {
-      const RegisteredSchema& schema = schema_of(frame.id());
+      const RegisteredSchema& schema = schema_of(frame.id(), input);
       std::span<const int> indexes;
       if (schema.has_indexes) indexes = frame.take_indexes();
       return convert(*schema.compiled,
@@ -87,14 +88,18 @@ class RegistryFormat {
     }
   }
 
-  const RegisteredSchema& schema_of(SchemaId id) {
-    if (const RegisteredSchema* known = schemas_.find(id.bytes)) return *known;
-    const RegisteredSchema schema = cache_.get(id);
-    return schemas_.put(id.bytes, schema, schema.text_bytes);
+  const RegisteredSchema& schema_of(SchemaId id, const FormatInput& input) {
+    schema_key_.assign(id.bytes)
+        .append(input.topic)
+        .append(input.part == RecordPart::key ? "-key" : "-value");
+    if (const RegisteredSchema* known = schemas_.find(schema_key_)) return *known;
+    const RegisteredSchema schema = cache_.get({schema_key_});
+    return schemas_.put(schema_key_, schema, schema.text_bytes);
   }
 
   SchemaCache& cache_;
   LruCache<RegisteredSchema> schemas_;  // spares this thread the lock of `cache_`
+  std::string schema_key_;
   Workspace workspace_;
   codecs::Document key_;
   std::string key_part_;

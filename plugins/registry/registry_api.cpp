@@ -44,6 +44,14 @@ void validate(const RestResponse& response) {
 
 std::string subject_path(const std::string& subject) { return "/subjects/" + path_segment(subject); }
 
+// A reference that names no context is in that of its parent.
+SchemaDocument::Reference in_context_of(const SchemaDocument& parent, SchemaDocument::Reference reference) {
+  const std::string subject = parent.subject.value_or("");
+  if (subject.starts_with(":.") && !reference.subject.starts_with(":."))
+    reference.subject.insert(0, subject, 0, subject.find(':', 1) + 1);
+  return reference;
+}
+
 // Karapace refuses fields that it does not know, and Confluent's registry before 5.5 refuses `schemaType`.
 std::string request_body(const SchemaDocument& document) {
   std::map<std::string, std::string> fields{{"schema", document.schema}};
@@ -71,10 +79,13 @@ struct RegistryApi::Closure {
   std::size_t bytes = 0;
 };
 
-SchemaDocument RegistryApi::by_id(SchemaId id) {
+// The producer may have chosen another subject, and some registries then do not find the id.
+SchemaDocument RegistryApi::by_id(SchemaId id, const std::string& subject) {
   const std::string text = id.text();
-  const RestResponse response =
-      client_.send(validate<SchemaDocument>, (id.is_guid() ? "/schemas/guids/" : "/schemas/ids/") + text);
+  const RestResponse response = id.is_guid()
+                                    ? client_.send(validate<SchemaDocument>, "/schemas/guids/" + text)
+                                    : client_.search(validate<SchemaDocument>, "/schemas/ids/" + text,
+                                                     "subject=" + path_segment(subject));
   const std::string cause = text == "0" ? "; the producer may write Apicurio's ids of 8 bytes" : "";
   return parse_response<SchemaDocument>(response, "the schema registry does not know this id" + cause);
 }
@@ -99,7 +110,7 @@ void RegistryApi::collect(const SchemaDocument& document, std::size_t depth, Clo
     closure.bytes += sizeof reference + reference.name.size() + reference.subject.size();
   for (const SchemaDocument::Reference& reference : *document.references) {
     if (!closure.names.insert(reference.name).second) continue;
-    SchemaDocument inner = referenced(reference);
+    SchemaDocument inner = referenced(in_context_of(document, reference));
     closure.bytes += inner.schema.size();
     if (closure.names.size() > closure_count_max || depth == closure_depth_max ||
         closure.bytes > closure_bytes_max)

@@ -20,7 +20,8 @@ class RegistryApi {
   // Requires: the client outlives this object.
   explicit RegistryApi(RestClient& client) : client_(client) {}
 
-  SchemaDocument by_id(SchemaId id);
+  // An id is unique only within a context, which the registry finds by the subject.
+  SchemaDocument by_id(SchemaId id, const std::string& subject);
   SchemaDocument latest(const std::string& subject);
   // Fetches the document's references: at most 1,000, in 100 levels, with 16 MiB in total.
   RegisteredSchema compile(const SchemaDocument& document);

@@ -158,13 +158,26 @@ RestClient::RestClient(const Settings& settings, const std::filesystem::path& di
 
 RestClient::~RestClient() { curl_global_cleanup(); }
 
+RestResponse RestClient::send(Validator validate, const std::string& path, std::string_view body) {
+  return exchange(validate, path, body, [&] { return fetch(path, body); });
+}
+
+RestResponse RestClient::search(Validator validate, const std::string& path, const std::string& query) {
+  const std::string target = path + '?' + query;
+  return exchange(validate, target, {}, [&] {
+    const RestResponse response = fetch(target, {});
+    return response.kind == RestResponse::Kind::ok ? response : fetch(path, {});
+  });
+}
+
 // An id that was missing may exist by now. A schema that was missing was registered next, which is stored
 // too.
-RestResponse RestClient::send(Validator validate, const std::string& path, std::string_view body) {
+RestResponse RestClient::exchange(Validator validate, const std::string& path, std::string_view body,
+                                  const std::function<RestResponse()>& perform) {
   using Kind = RestResponse::Kind;
   const std::string request = settings_.url + ' ' + path + ' ' + std::string(body) + '\n';
   try {
-    RestResponse response = fetch(path, body);
+    RestResponse response = perform();
     has_answered_ = true;
     if (response.kind == Kind::ok) {
       validate(response);

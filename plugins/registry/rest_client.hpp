@@ -5,6 +5,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <cstddef>
+#include <functional>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -39,10 +40,14 @@ class RestClient {
   // URLs have been tried. `validate` throws Retry for an `ok` response that must not be stored.
   using Validator = void (*)(const RestResponse&);
   RestResponse send(Validator validate, const std::string& path, std::string_view body = {});
+  // Like a GET with `send`, but repeats the request without the query if that finds nothing.
+  RestResponse search(Validator validate, const std::string& path, const std::string& query);
   // Makes current and future requests fail within about a second.
   void cancel();
 
  private:
+  RestResponse exchange(Validator validate, const std::string& path, std::string_view body,
+                        const std::function<RestResponse()>& perform);
   RestResponse fetch(const std::string& path, std::string_view body);
   void throttle();
 

@@ -29,10 +29,10 @@ SchemaCache::~SchemaCache() {
   thread_.join();
 }
 
-RegisteredSchema SchemaCache::get(SchemaId id) {
+RegisteredSchema SchemaCache::get(SchemaKey key) {
   const std::lock_guard lock(mutex_);
-  Entry* entry = entries_.find(id.bytes);
-  if (entry == nullptr) entry = &entries_.put(id.bytes, {}, 0);
+  Entry* entry = entries_.find(key.bytes);
+  if (entry == nullptr) entry = &entries_.put(key.bytes, {}, 0);
   if (entry->schema) return *entry->schema;
   const Clock::time_point now = Clock::now();
   if (now < entry->fetch_at && entry->state == State::refused) {
@@ -40,11 +40,11 @@ RegisteredSchema SchemaCache::get(SchemaId id) {
     throw DecodeError(entry->reason);
   }
   if (now >= entry->fetch_at && queue_.size() < queued_fetches_max &&
-      std::ranges::find(queue_, id.bytes) == queue_.end()) {
-    queue_.emplace_back(id.bytes);
+      std::ranges::find(queue_, key.bytes) == queue_.end()) {
+    queue_.emplace_back(key.bytes);
     changed_.notify_one();
   }
-  throw Retry("schema id " + id.text() + ": " + entry->reason);
+  throw Retry("schema id " + key.id().text() + ": " + entry->reason);
 }
 
 void SchemaCache::run() {
@@ -53,19 +53,19 @@ void SchemaCache::run() {
   while (true) {
     changed_.wait(lock, [this] { return is_stopping_ || !queue_.empty(); });
     if (is_stopping_) return;
-    const SchemaId id{queue_.front()};
+    const SchemaKey key{queue_.front()};
     lock.unlock();
-    Entry entry = attempt(id);
+    Entry entry = attempt(key);
     lock.lock();
-    store(id, std::move(entry));
+    store(key, std::move(entry));
     queue_.pop_front();
   }
 }
 
-SchemaCache::Entry SchemaCache::attempt(SchemaId id) const {
+SchemaCache::Entry SchemaCache::attempt(SchemaKey key) const {
   Entry entry;
   try {
-    entry.schema = fetch_(id);
+    entry.schema = fetch_(key);
   } catch (const SchemaError& error) {
     entry.reason = error.what();
     if (unknown_schemas_ == UnknownSchemas::refuse) {
@@ -81,8 +81,8 @@ SchemaCache::Entry SchemaCache::attempt(SchemaId id) const {
   return entry;
 }
 
-void SchemaCache::store(SchemaId id, Entry entry) {
-  const Entry* found = entries_.find(id.bytes);
+void SchemaCache::store(SchemaKey key, Entry entry) {
+  const Entry* found = entries_.find(key.bytes);
   const Entry previous = found != nullptr ? *found : Entry{};
   const Clock::time_point now = Clock::now();
   entry.backoff = std::clamp<Clock::duration>(2 * previous.backoff, fetch_backoff_min, fetch_backoff_max);
@@ -95,7 +95,7 @@ void SchemaCache::store(SchemaId id, Entry entry) {
     refusing_until_ = now + fetch_backoff_max;
   }
   const std::size_t bytes = entry.schema ? entry.schema->text_bytes : entry.reason.size();
-  entries_.put(id.bytes, std::move(entry), bytes);
+  entries_.put(key.bytes, std::move(entry), bytes);
 }
 
 }  // namespace shoal::registry

@@ -36,7 +36,7 @@ class Connection(RegistryCase):
             self.registry.intercept = lambda _, response=response: response
             self.probe()
             self.expect_why(reason)
-        lagging_replica = [(404, {"error_code": 40403})]
+        lagging_replica = [(404, {"error_code": 40403})] * 2  # with and without the subject
         self.registry.intercept = lambda _: lagging_replica and lagging_replica.pop()
         self.expect(*self.probes)
 
@@ -134,7 +134,8 @@ class Connection(RegistryCase):
 
     def test_a_proxy_and_further_headers(self):
         self.registry.authorization = "Custom 1"
-        self.registry.intercept = {"http://invalid/contexts/.a/schemas/ids/1": (200, {"schema": '"int"'})}.get
+        target = "http://invalid/contexts/.a/schemas/ids/1?subject=in-value"
+        self.registry.intercept = {target: (200, {"schema": '"int"'})}.get
         headers = {"headers.Authorization": "Custom 1"}
         self.start(url="http://invalid/contexts/.a", proxy=self.registry.url, **headers)
         self.produce(framed(1, avro(7)))

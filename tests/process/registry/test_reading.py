@@ -1,6 +1,7 @@
 """Goal: a source reads what registries and their clients really send, and bad input neither stops it nor is
 lost. Method: hand-encoded records pass through a real host, whose registry is a fake."""
 
+import json
 import pathlib
 import subprocess
 import time
@@ -64,6 +65,31 @@ class Reading(RegistryCase):
         self.expect({"branch": {"leaf": {"n": 1}}, "leaf": {"n": 2}}, {"n": 3}, {"y": {"n": 4}}, 5)
         self.assertCountEqual(set(self.registry.requests), self.registry.requests)
 
+    def test_an_id_is_looked_up_in_the_context_of_its_subject(self):
+        """The responses follow getSchemaKeyUsingContexts in Confluent's AbstractSchemaRegistry.java."""
+        register = self.registry.register
+        self.assertEqual(1, register("Leaf", record("Leaf", unrelated="int")))
+        by_record_name = register("Named", record("Named", n="int"))
+        register(":.prod:Leaf", record("Leaf", n="int"))
+        register(":.prod:Branch", record("Branch", leaf="Leaf"), references=[reference("Leaf")])
+        tree = {"schema": json.dumps(record("Tree", branch="Branch")), "references": [reference("Branch")]}
+        self.registry.intercept = {
+            "/schemas/ids/1?subject=in-value": (200, {"subject": ":.prod:in-value", **tree}),
+            "/schemas/ids/1?subject=in-key": (200, {"subject": ":.keys:in-key", "schema": '"string"'}),
+            f"/schemas/ids/{by_record_name}?subject=in-value": (404, {"error_code": 40403}),
+        }.get
+        self.start(source={**FORMAT, "key_format": "registry"})
+        values = [framed(1, avro(7)), framed(by_record_name, avro(8))]
+        expected = [{"branch": {"leaf": {"n": 7}}}, {"n": 8}]
+        self.produce(*values, key=framed(1, avro("N14228")))
+        self.expect(*expected)
+        self.assertEqual({b"N14228"}, {one.key for one in self.read("out", 2)})
+        self.assertEqual(0, self.host.stop())
+        self.registry.intercept = lambda _: (503, b"")
+        self.host.start_ready()
+        self.produce(*values, key=framed(1, avro("N14228")))
+        self.expect(*expected, *expected)
+
     def test_bad_values_become_dead_letters(self):
         register = self.registry.register
         leg = register("leg", record("Leg", dest="string"))
@@ -98,7 +124,7 @@ class Reading(RegistryCase):
         self.expect_why("Apicurio's ids of 8 bytes")
         self.expect_why('config.unknown_schemas = "refuse"')
         requests = self.registry.requests.count(("GET", "/schemas/ids/0"))
-        self.assertLessEqual(requests, 1 + time.monotonic() - began)
+        self.assertLessEqual(requests, 2 * (1 + time.monotonic() - began))  # with and without the subject
         self.assertEqual(0, self.host.source()["dead_letters_total"])
         self.host.apply(self.application(unknown_schemas="refuse"))
         self.expect(*self.probes)

@@ -101,10 +101,10 @@ TEST(RegistryRateLimit, AllowsABurstAndThenTwentyASecond) {
 TEST(RegistryCache, AFullCacheEvictsTheLeastRecentlyUsedSchema) {
   std::atomic<int> fetches = 0;
   SchemaCache cache(
-      [&](SchemaId id) {
+      [&](SchemaKey key) {
         ++fetches;
         RegisteredSchema schema({"\"int\""}, {});
-        schema.text_bytes = (id.text() == "9" ? 100 : 12) << 20;
+        schema.text_bytes = (key.id().text() == "9" ? 100 : 12) << 20;
         return schema;
       },
       UnknownSchemas::wait);
