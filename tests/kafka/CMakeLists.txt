@@ -220,6 +220,7 @@ shoal_kafka_test(cluster_year_files TIMEOUT 900 COMMAND test_cluster_year.py -k 
 shoal_kafka_test(changed_sources TIMEOUT 600)
 shoal_kafka_test(consumer_groups TIMEOUT 900 COMMAND test_consumer_groups.py Rebalances Limits)
 shoal_kafka_test(cooperative_groups TIMEOUT 900 COMMAND test_consumer_groups.py CooperativeRebalances)
+shoal_kafka_test(mixed_groups TIMEOUT 600 COMMAND test_consumer_groups.py BrokerAssignment)
 shoal_kafka_test(durable_kill TIMEOUT 600)
 shoal_kafka_test(enriched_year TIMEOUT 1800)
 shoal_kafka_test(entity_life TIMEOUT 300)
@@ -257,6 +258,7 @@ set_property(TEST kafka.nexmark PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_NEXMARK_MODULE=$<TARGET_FILE:nexmark>)
 shoal_kafka_test(odd_brokers TIMEOUT 600)
 shoal_kafka_test(offset_storage TIMEOUT 300)
+shoal_kafka_test(other_brokers TIMEOUT 900)
 shoal_kafka_test(orderly_operations GATE TIMEOUT 900)
 set_property(TEST kafka.orderly_operations PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
              SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_DEPOT_MODULE=$<TARGET_FILE:depot_1>
