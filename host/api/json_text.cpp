@@ -6,12 +6,12 @@
 #include <set>
 #include <utility>
 
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/json_decoder.hpp"
 
 namespace shoal::management {
 namespace {
 
-constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 constexpr std::string_view space = " \t\r\n";
 
 // Extends the SDK's parser, whose own `skip` stops at 32 levels, and tolerates the unpaired surrogates and
@@ -74,12 +74,8 @@ class TextParser : public shoal::detail::JsonParser {
 
 }  // namespace
 
-std::string_view without_byte_order_mark(std::string_view text) {
-  return text.substr(text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0);
-}
-
 Result<void> check_json(std::string_view text, std::size_t depth_max) {
-  if (text.starts_with(byte_order_mark))
+  if (text.starts_with(shoal::detail::byte_order_mark))
     return error(ErrorCode::invalid_argument, "the JSON has an unexpected byte order mark");
   try {
     TextParser parser(text);

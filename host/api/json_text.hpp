@@ -13,9 +13,6 @@ namespace shoal::management {
 
 inline constexpr std::size_t json_depth_max = 32;  // the deepest nesting of arrays and objects
 
-// Some editors start a file with a byte order mark. Call this where a user's JSON enters the program.
-std::string_view without_byte_order_mark(std::string_view text);
-
 // Returns invalid_argument unless `text` is exactly one JSON value in UTF-8, nested at most `depth_max` deep.
 // The error names the position. It also rejects unpaired surrogates and numbers that overflow a double, as
 // nlohmann-json does. It rejects a byte order mark, because callers tell a value's type by its first byte,

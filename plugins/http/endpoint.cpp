@@ -7,10 +7,12 @@
 #include <array>
 #include <fstream>
 #include <new>
+#include <sstream>
 #include <stdexcept>
 #include <utility>
 
 #include "request_rules.hpp"
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/units.hpp"
 #include "shoal/detail/utf8.hpp"
 
@@ -35,13 +37,16 @@ std::string as_utf8(std::string_view bytes) {
   return text;
 }
 
-// Returns an empty string unless the file has one token.
+// Returns an empty string unless the file has one token of printable ASCII.
 std::string read_token(const std::string& path) {
-  std::ifstream file(path);
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  std::istringstream words{std::string(detail::without_byte_order_mark(text.str()))};
   std::string token;
   std::string rest;
-  file >> token >> rest;
-  return rest.empty() ? token : "";
+  words >> token >> rest;
+  const bool is_ascii = std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; });
+  return is_ascii && rest.empty() ? token : "";
 }
 
 bool is_base_url(const std::string& url) {
@@ -212,7 +217,8 @@ Endpoint::Endpoint(const std::string& name, EndpointSettings settings)
           "must be a duration of 1ms to 1d, such as \"5s\"");
   require(settings_.connections_max != 0U, "connections_max", "must be positive");
   require(!settings_.bearer_file || !read_token(*settings_.bearer_file).empty(), "bearer_file",
-          "must name a readable file with one token; the path is relative to the host's working directory");
+          "must name a readable file with one token in ASCII; the path is relative to the host's working "
+          "directory");
   require(!settings_.ca_file || std::ifstream(*settings_.ca_file).is_open(), "ca_file",
           "must name a readable file; the path is relative to the host's working directory");
   if (settings_.url.ends_with('/')) settings_.url.pop_back();

@@ -125,6 +125,11 @@ class HttpModule(unittest.TestCase):
             self.token.write_text(f"{token}\n")
             self.call("bearer")
             self.assertEqual(f"Bearer {token}", self.service.requests[-1].headers["Authorization"])
+        self.token.write_text("marked\r\n", encoding="utf-8-sig")
+        self.call("bearer")
+        self.assertEqual("Bearer marked", self.service.requests[-1].headers["Authorization"])
+        self.token.write_text("wide", encoding="utf-16")
+        self.assertIn("does not have one token", self.call("bearer"))
         self.token.unlink()
         self.assertIn("bearer_file cannot be read", self.call("bearer"))
 

@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "shoal/detail/byte_order_mark.hpp"
+
 namespace shoal::management {
 namespace {
 
@@ -52,8 +54,8 @@ TEST(JsonText, RefusesWhatNlohmannWouldThrowOn) {
 TEST(JsonText, RefusesAByteOrderMarkUnlessItWasRemoved) {
   const std::string text = "\xEF\xBB\xBF{}";
   EXPECT_FALSE(check_json(text).has_value());
-  EXPECT_EQ(without_byte_order_mark(text), "{}");
-  EXPECT_EQ(without_byte_order_mark("{}"), "{}");
+  EXPECT_EQ(shoal::detail::without_byte_order_mark(text), "{}");
+  EXPECT_EQ(shoal::detail::without_byte_order_mark("{}"), "{}");
 }
 
 TEST(JsonText, RefusesANulAndWhatFollowsIt) {
