@@ -35,6 +35,8 @@ Result<void> CsvReader::read_header() {
   unparsed_ = detail::without_byte_order_mark(unparsed_);
   SHOAL_TRY(found, read_row());
   if (!found) return error_at(1, "the file is empty: its first row must name the columns");
+  header_field_count_ = fields_.size();
+  while (fields_.back().empty()) fields_.pop_back();
   columns_.assign(fields_.begin(), fields_.end());
   return success();
 }
@@ -42,10 +44,16 @@ Result<void> CsvReader::read_header() {
 Result<bool> CsvReader::next() {
   SHOAL_ASSERT(!columns_.empty());
   SHOAL_TRY(found, read_row());
-  if (found && fields_.size() != columns_.size())
+  if (!found) return false;
+  if (fields_.size() != header_field_count_)
     return row_error(
-        fmt::format("the row has {} fields, the header has {}", fields_.size(), columns_.size()));
-  return found;
+        fmt::format("the row has {} fields, the header has {}", fields_.size(), header_field_count_));
+  for (; fields_.size() > columns_.size(); fields_.pop_back()) {
+    if (!fields_.back().empty())
+      return row_error(
+          fmt::format("field {} has a value, but its column has no name: name it", fields_.size()));
+  }
+  return true;
 }
 
 Result<bool> CsvReader::read_row() {

@@ -30,7 +30,8 @@ class CsvReader {
 
   CsvReader(std::string name, Fill fill, char delimiter = ',');
 
-  // Reads the first row that is not empty. Requires: called once, before next().
+  // Reads the first row that is not empty. Unnamed columns at its end, which spreadsheets add, are dropped.
+  // Requires: called once, before next().
   Result<void> read_header();
   const std::vector<std::string>& columns() const { return columns_; }
 
@@ -74,6 +75,7 @@ class CsvReader {
   std::vector<std::size_t> field_ends_;
   std::vector<std::string_view> fields_;
   std::vector<std::string> columns_;
+  std::size_t header_field_count_ = 0;
 };
 
 }  // namespace shoal::kafka

@@ -119,6 +119,12 @@ TEST(CsvReader, EmptyRowsAreSkipped) {
               ElementsAre(ElementsAre("a", "b"), ElementsAre("1", "")));
 }
 
+TEST(CsvReader, UnnamedColumnsAtTheEndMustBeEmpty) {
+  const auto parsed = parse("a,b,,\n1,,,\n1,2,3,\n");
+  EXPECT_THAT(parsed.rows, ElementsAre(ElementsAre("a", "b"), ElementsAre("1", "")));
+  EXPECT_THAT(parsed.error, HasSubstr("data.csv:3: field 3 has a value, but its column has no name"));
+}
+
 TEST(CsvReader, RowsLongerThanTheReadBuffer) {
   const std::string wide(300'000, 'x');
   const auto parsed = parse_in_pieces("a,b\n" + wide + ",\"" + wide + "\"\n1,2\n", 1'000'000);
