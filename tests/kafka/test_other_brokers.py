@@ -3,6 +3,7 @@ with the tiered storage of Kafka 3.6 and 3.7. Method: a proxy imitates them in f
 
 import os
 import unittest
+from typing import ClassVar
 
 from confluent_kafka.admin import ConfigResource
 
@@ -18,7 +19,7 @@ UNCLEAN = "unclean.leader.election.enable"
 
 
 class OtherBrokers(HostCase):
-    SETTINGS = {
+    SETTINGS: ClassVar = {
         "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
         f"PROXIED://127.0.0.1:{BEHIND_PROXY}",
         "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY}",
