@@ -48,6 +48,9 @@ class JsonVerdict {
     if (std::fabs(value) < 0x1p53 && std::trunc(value) == value && !is_exact_double(text))
       loses_digits = true;
     if (static_cast<float>(value) != std::strtof(text.c_str(), nullptr)) loses_digits = true;
+    // A time is read from its digits, of which a double keeps 15, and nine decimals mark it as seconds.
+    const std::string digits = text.substr(0, text.find_first_of("eE"));
+    if (is_at_time_ && (digits.size() > 15 || digits.find('.') + 10 == digits.size())) loses_digits = true;
     return true;
   }
   static bool string(const std::string&) { return true; }
@@ -65,6 +68,7 @@ class JsonVerdict {
   bool end_object() { return end_array(); }
   bool key(const std::string& name) {
     if (!keys_.back().insert(name).second) has_duplicate = true;
+    is_at_time_ = name == "at" || name == "day" || name == "wait";
     return true;
   }
   bool parse_error(std::size_t position, const std::string& token, const nlohmann::json::exception& error) {
@@ -84,6 +88,7 @@ class JsonVerdict {
 
  private:
   std::vector<std::set<std::string>> keys_;
+  bool is_at_time_ = false;  // the latest key is that of a time or a duration in Sample
 };
 
 // A skipped value may contain unpaired surrogates and huge numbers, which the library always rejects.

@@ -182,10 +182,10 @@ def _time(_: object, data: Any, unit: timedelta = MS) -> datetime:
         year, month, day, hour, minute, second, ns = data + [0] * (7 - len(data))
         return datetime(year, month, day, hour, minute, second, ns // 1000)
     if type(data) is not int:
-        span = _seconds(text := _number_text(data))
-        is_usual = (USUAL_SECONDS_MIN if unit is DAY else 0) <= abs(float(text)) < USUAL_SECONDS_MAX
-        if is_usual or span.microseconds or NINE_DECIMALS.fullmatch(text):
-            return EPOCH + span
+        number = Decimal(text := _number_text(data))
+        is_usual = (USUAL_SECONDS_MIN if unit is DAY else 0) <= number.copy_abs() < USUAL_SECONDS_MAX
+        if is_usual or number != number.to_integral_value() or NINE_DECIMALS.fullmatch(text):
+            return EPOCH + _seconds(text)
     return EPOCH + _integer(None, data) * unit
 
 

@@ -1,5 +1,5 @@
 // Goal: a message's field reads each way of writing a value, or refuses it. Method: the table in
-// sdk/spellings.json, which the Python SDK's tests use too, as JSON and converted to MessagePack.
+// sdk/spellings.json, which the Python SDK's tests use too, also converted to MessagePack and back.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -76,6 +76,8 @@ TEST(Spellings, EachHasItsValueOrIsRefused) {
       EXPECT_EQ(reader(shoal::json, text), row[1]) << type << ' ' << row;
       const std::string packed = shoal::encode(shoal::msgpack, shoal::decode<shoal::Any>(shoal::json, text));
       EXPECT_EQ(reader(shoal::msgpack, packed), row[1]) << "MessagePack: " << type << ' ' << row;
+      const std::string again = shoal::encode(shoal::json, shoal::decode<shoal::Any>(shoal::msgpack, packed));
+      EXPECT_EQ(reader(shoal::json, again), row[1]) << "JSON again: " << type << ' ' << row;
     }
   }
 }

@@ -37,6 +37,12 @@ inline bool survives_as_double(const Token& real) {
   return digits_of({shortest, end}) == digits_of(real.text);
 }
 
+// A real such as 1772600767.0 may be a time in seconds. As an integer, it would count the unit of its field.
+inline bool must_stay_real(const Token& real) {
+  const double magnitude = std::fabs(real.real);
+  return is_exact_integer(real) && magnitude >= usual_seconds_min && magnitude < usual_seconds_max;
+}
+
 template <class MsgpackWriter>
 void write_json_scalar(std::string_view json, MsgpackWriter& out) {
   if (json == "null") return out.null();
@@ -48,9 +54,8 @@ void write_json_scalar(std::string_view json, MsgpackWriter& out) {
     const Token token = token_of_number(json);
     if (token.kind == Token::Kind::natural) return out.natural(token.number);
     if (token.kind == Token::Kind::negative) return out.integer(static_cast<std::int64_t>(token.number));
-    // As an integer, a time in seconds would be read in the unit of its field.
-    const bool may_be_time = counts_seconds(token, {.seconds = seconds_per_day});
-    if (survives_as_double(token)) return may_be_time ? out.float64(token.real) : out.real(token.real);
+    if (survives_as_double(token))
+      return must_stay_real(token) ? out.float64(token.real) : out.real(token.real);
   }
   out.extension(json_extension, json);
 }
@@ -131,7 +136,9 @@ void write_msgpack_as_json(MsgpackParser& in, JsonWriter& json) {
     case Token::Kind::natural:
       return json.natural(token.number);
     case Token::Kind::real:
-      return token.text.empty() ? json.real(token.real) : json.encoded(signed_text(token));
+      if (!token.text.empty()) return json.encoded(signed_text(token));
+      if (!must_stay_real(token)) return json.real(token.real);
+      return json.encoded(std::to_string(static_cast<std::int64_t>(token.real)) + ".0");
     case Token::Kind::text:
       return json.text(token.text);
     case Token::Kind::bytes:
