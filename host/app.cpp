@@ -479,7 +479,6 @@ void Host::make_features() {
                                       .store = stores_ ? &stores_->store() : nullptr,
                                       .sharding = sharding_.get(),
                                       .use_strategy = use_strategy});
-  parts_->health.add_warnings(std::bind_front(&control::Outputs::add_warnings, outputs_.get()));
   add_features(*parts_, {.application = *requests_,
                          .runtime = loading_->runtime(),
                          .watchdog = *watchdog_,

@@ -291,10 +291,6 @@ constexpr IssueCode all_issue_codes[] = {
      .message = "a topic's retention would delete outputs at once, because their event times are older",
      .next_step = R"(give the sink timestamp = "now" for the present time, or timestamp = "event" to accept )"
                   "that; or raise the topic's retention.ms"},
-    {.code = "outputs_hidden"},
-    {.code = "outputs_lost",
-     .next_step = "read that transaction's records with --isolation-level read_uncommitted, and produce them "
-                  "again; upgrade brokers that have KAFKA-20734"},
     {.code = "record_misplaced",
      .message = "type {type}: a partition on this host has stopped before a misplaced record",
      .next_step = "apply the change that the issue source_blocked names; if it is a stray record, skip it"},

@@ -42,10 +42,8 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
     return TransactionClient::Outputs{now->names, now->topics};
   };
   const TransactionClient::Options client{config.kafka, "shoal-" + config.node.name + "-transactions",
-                                          outputs,      config.journal.log == "file",
-                                          audit_,       config.journal.kafka_replication_factor};
-  audit_broker_ = transactions::make_audit_broker(config.kafka, client.client_id);
-  audit_timeout_ = std::chrono::milliseconds(config.node.progress_warning_ms);
+                                          outputs, config.journal.log == "file",
+                                          config.journal.kafka_replication_factor};
   transactions::TransactionThread::Options options;
   options.is_idle = true;
   options.make_client = [client] {
@@ -59,8 +57,10 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
   protocol.lane_count = lane_count_;
   protocol.interval_ns =
       std::max(config.kafka.transaction_interval_ms, config.node.latency_ms) * engine::ns_per_ms;
-  // A lane keeps running turns while one half of its backlog is being committed.
-  protocol.transaction_bytes = std::min(protocol.transaction_bytes, budget.uncommitted_bytes() / 2);
+  // A lane keeps running turns while a third of its backlog is being committed, and another is unconfirmed.
+  protocol.transaction_bytes = std::min(protocol.transaction_bytes, budget.uncommitted_bytes() / 3);
+  protocol.confirmations = {config.node.progress_warning_ms * engine::ns_per_ms,
+                            config.kafka.bootstrap_servers};
   protocol.wake_lane = [lane = options_.lane](LaneIndex index) { lane(index).waker()(); };
   protocol.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   transactions_.emplace(std::move(options));
@@ -125,15 +125,7 @@ Result<void> Outputs::publish(sources::OutputTopics next, engine::SinkFormats fo
 
 void Outputs::poll(std::chrono::steady_clock::time_point now) {
   if (transactions_) transactions_->check(now);
-  if (now >= audit_due_) audit(now);
   add_logged_topics();
-}
-
-void Outputs::audit(std::chrono::steady_clock::time_point now) {
-  audit_due_ = now + std::min<std::chrono::milliseconds>(audit_timeout_ / 2, std::chrono::seconds(5));
-  if (auditor_.job_count() > 0 || !audit_->has_work()) return;
-  const auto now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
-  auditor_.run([this, now_ms] { audit_->check(*audit_broker_, now_ms, audit_timeout_.count()); });
 }
 
 // The letters of a topic that is not added stay in their shard's log, and the health check reports them.

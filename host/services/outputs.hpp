@@ -15,14 +15,12 @@
 #include <set>
 #include <string>
 
-#include "host/base/worker.hpp"
 #include "host/config/config.hpp"
 #include "host/config/memory_budget.hpp"
 #include "host/engine/context/lane_options.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/loading/sink_writers.hpp"
 #include "host/sources/output_topics.hpp"
-#include "host/transactions/output_audit.hpp"
 #include "host/transactions/transaction_thread.hpp"
 
 namespace shoal::engine {
@@ -55,8 +53,6 @@ class Outputs {
   // These two functions end the threads. Requires: the lanes have been joined.
   void end_producer() { producer_.reset(); }
   void end_transactions() { transactions_.reset(); }
-  // [any-thread]
-  void add_warnings(std::vector<management::HealthIssue>& issues) const { audit_->add_warnings(issues); }
 
   // Null without Kafka.
   kafka::Producer* producer() const { return producer_.get(); }
@@ -69,7 +65,6 @@ class Outputs {
   void make_transactions(const config::Config& config, const config::MemoryBudget& budget);
   Result<sources::OutputTopics> topics_of(const config::Config& next) const;
   Result<void> publish(sources::OutputTopics next, engine::SinkFormats formats);
-  void audit(std::chrono::steady_clock::time_point now);
   void add_logged_topics();
 
   const Options options_;
@@ -81,11 +76,6 @@ class Outputs {
   engine::SinkFormats formats_;
   std::unique_ptr<kafka::Producer> producer_;
   std::optional<transactions::TransactionThread> transactions_;  // empty without Kafka or a journal
-  const std::shared_ptr<transactions::OutputAudit> audit_ = std::make_shared<transactions::OutputAudit>();
-  std::unique_ptr<transactions::OutputAudit::Broker> audit_broker_;
-  std::chrono::milliseconds audit_timeout_{};
-  std::chrono::steady_clock::time_point audit_due_;
-  base::Worker auditor_;
 };
 
 }  // namespace shoal::control

@@ -69,6 +69,7 @@ void add_transactions(const config::Config& config, KafkaRequirements& all) {
   const std::string& prefix = config.journal.kafka_topic_prefix;
   merge_acl(all, {"transactional-id", transactions::transactional_id_prefix(prefix), "prefixed", {"Write"}});
   merge_acl(all, {"group", transactions::mark_group_prefix(prefix), "prefixed", {"Read"}});
+  for (const config::Sink& sink : config.sinks) merge_acl(all, {"topic", sink.topic, "literal", {"Read"}});
   for (const config::EntityType& type : config.types) {
     if (config.journal.log == "kafka" || !uses_transactions(config, type)) continue;
     const std::string topic = prefix + log_name_of(config, type.name);

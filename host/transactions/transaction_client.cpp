@@ -25,8 +25,6 @@ Outcome TransactionClient::execute(const Request& request) {
 
 Result<void> TransactionClient::run(const InitProducer& request, Outcome&) {
   producer_.reset();
-  options_.audit->producer_ended(std::chrono::steady_clock::now().time_since_epoch() /
-                                 std::chrono::milliseconds(1));
   has_flushed_ = false;
   SHOAL_TRY(producer,
             TransactionalProducer::create(options_.kafka, {request.transactional_id, options_.client_id}));
@@ -55,10 +53,18 @@ Result<void> TransactionClient::run(const ReadMarks& request, Outcome& outcome) 
   for (const engine::EmitStreamId& stream : request.streams)
     partitions.push_back(
         {request.place.topic, Partition{static_cast<std::int32_t>(stream.shard.shard.value)}});
-  SHOAL_TRY(offsets, topics_->committed(request.place.group, partitions, request_timeout));
-  for (const kafka::GroupOffset& offset : offsets)
+  const auto offsets = topics_->committed(request.place.group, partitions, request_timeout);
+  if (!offsets) {
+    const std::string hang = reader_.describe_held_offsets(request.place.group);
+    return hang.empty() ? offsets.error() : error(ErrorCode::failed, hang);
+  }
+  for (const kafka::GroupOffset& offset : offsets.value())
     outcome.marks.emplace_back(static_cast<std::uint64_t>(offset.next.value_or(Offset{0}).value));
-  return success();
+  return search_emits(reader_, request.searches, outcome);
+}
+
+Result<void> TransactionClient::run(const ReadEnds& request, Outcome& outcome) {
+  return read_ends(reader_, request, outcome);
 }
 
 // Kafka refuses offsets for a partition that does not exist.
@@ -80,7 +86,10 @@ Result<void> TransactionClient::check_mark_topic(const ReadMarks& request) {
 Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome) {
   outcome.has_begun = outcome.may_have_committed = false;
   outputs_ = options_.outputs();
+  is_used_.assign(outputs_.topics.size(), false);
   for (const Transaction::Part& part : request.parts) SHOAL_TRYV(check_outputs(part, outcome));
+  SHOAL_TRYV(read_new_floors(*request.floors, outcome));
+  if (!outcome.stable.empty()) return success();
   outcome.has_begun = true;
   SHOAL_TRYV(producer_->begin());
   if (const Result<void> sent = send(request); !sent) {
@@ -89,9 +98,24 @@ Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome
                                     : refusal_of(outcome.refusals.front().output, sent.error());
   }
   outcome.may_have_committed = true;
-  const Result<void> committed = producer_->commit();
-  options_.audit->committed(producer_->take_committed());
-  return committed;
+  SHOAL_TRYV(producer_->commit());
+  for (const auto& [where, offset] : producer_->take_committed()) {
+    raise(outcome.written, where.topic, where.partition, offset);
+    reader_.expect_partitions(where.topic, outcome.written[where.topic].size());
+  }
+  return success();
+}
+
+Result<void> TransactionClient::read_new_floors(const OutputOffsets& floors, Outcome& outcome) {
+  for (std::size_t output = 0; output < is_used_.size(); ++output) {
+    const std::string& topic = outputs_.topics[output];
+    if (!is_used_[output] || floors.contains(topic)) continue;
+    SHOAL_TRY(stable, reader_.offsets(topic, OutputReader::Bound::stable));
+    if (stable.empty())
+      return error(ErrorCode::not_found, "topic {} does not exist: create it, or grant Write on it", topic);
+    outcome.stable[topic] = std::move(stable);
+  }
+  return success();
 }
 
 // The sink of a recovered emit may have been added again since the lane submitted the emit.
@@ -116,6 +140,8 @@ Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Out
                      "there is no sink or dead-letter topic '{}': add it to the application",
                      to_view(batch->emits.record_at(at, headers_).take_foreign_sink()));
       }
+      if (is_used_[output]) continue;
+      is_used_[output] = true;
       const Result<void> checked =
           producer_->check_topic(output, {outputs_.topics[output], outputs_.names.is_dead_letters(output)});
       if (checked) continue;

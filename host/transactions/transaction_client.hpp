@@ -14,7 +14,7 @@
 #include "host/engine/turns/sink_names.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/kafka/transactional_producer.hpp"
-#include "host/transactions/output_audit.hpp"
+#include "host/transactions/kafka_output_reader.hpp"
 #include "host/transactions/requests.hpp"
 
 namespace shoal::transactions {
@@ -32,11 +32,11 @@ class TransactionClient {
     std::function<Outputs()> outputs;
     // With the file log, the topics whose partitions stand for the shards must be created here.
     bool creates_mark_topics = false;
-    std::shared_ptr<OutputAudit> audit = std::make_shared<OutputAudit>();
     std::uint32_t replication_factor = 0;  // of those topics; see journal::NewKafkaTopic
   };
 
-  explicit TransactionClient(Options options) : options_(std::move(options)) {}
+  explicit TransactionClient(Options options)
+      : options_(std::move(options)), reader_(options_.kafka, options_.client_id) {}
 
   Outcome execute(const Request& request);
 
@@ -44,16 +44,20 @@ class TransactionClient {
   Result<void> run(const InitProducer& request, Outcome& outcome);
   Result<void> run(const Fence& request, Outcome& outcome) const;
   Result<void> run(const ReadMarks& request, Outcome& outcome);
+  Result<void> run(const ReadEnds& request, Outcome& outcome);
   Result<void> run(const Transaction& request, Outcome& outcome);
   Result<void> check_mark_topic(const ReadMarks& request);
   engine::OutboxRecord emit_at(const engine::EmitBatch& batch, std::size_t at);
   Result<void> check_outputs(const Transaction::Part& part, Outcome& outcome);
+  Result<void> read_new_floors(const OutputOffsets& floors, Outcome& outcome);
   Result<void> send(const Transaction& request);
   Result<void> add_marks(const Transaction& request);
   Error refusal_of(engine::OutputIndex output, const Error& cause) const;
 
   const Options options_;
-  Outputs outputs_;  // as of the start of the current transaction
+  KafkaOutputReader reader_;
+  Outputs outputs_;            // as of the start of the current transaction
+  std::vector<bool> is_used_;  // by OutputIndex: whether that transaction has emits for it
   std::unique_ptr<kafka::TransactionalProducer> producer_;
   bool has_flushed_ = false;  // Kafka has accepted emits of this producer
   std::unique_ptr<kafka::TopicClient> topics_;

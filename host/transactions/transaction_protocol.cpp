@@ -18,17 +18,13 @@ using Event = engine::TransactionEvent;
 
 constexpr std::int64_t ns_per_ms = 1'000'000;
 constexpr engine::Backoff producer_pauses{100, 2'000};
-constexpr engine::Backoff stream_pauses{1'000, 30'000};
 // A single failure is routine: it happens whenever the next home of one of the shards fences this host.
 constexpr std::uint32_t producer_failures_tolerated = 1;
 constexpr std::size_t fenced_ids_max = 16;
-constexpr std::size_t probe_emits_max = 256;
-
-// Returns the index of the batch's first emit whose log record follows `sequence`.
-std::size_t first_after(const engine::EmitBatch& batch, Sequence sequence) {
-  return static_cast<std::size_t>(std::ranges::upper_bound(batch.sequences, sequence) -
-                                  batch.sequences.begin());
-}
+// A search reads all records since the floors. An idle shard seldom needs one, so it logs floors less often.
+constexpr std::int64_t floors_pause_ns = 1'000 * ns_per_ms;
+constexpr std::int64_t floors_lag_max = 10'000;
+constexpr std::int64_t idle_floors_lag_max = 500'000;
 
 engine::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome) {
   if (outcome.refusals.size() > 1 || (outcome.has_begun && !request.is_probe)) return {};
@@ -58,6 +54,11 @@ std::string why_out_of_date(const engine::EmitStream& stream, const MarkPlace& p
       place.group, stream.type);
 }
 
+std::string why_sent_again(const engine::EmitStream& stream, std::size_t count) {
+  return fmt::format("type {} shard {}: Kafka has aborted {} outputs after their commit; sending them again",
+                     stream.type, stream.id.shard.shard.value, count);
+}
+
 }  // namespace
 
 // --- The lanes' calls
@@ -67,13 +68,24 @@ void TransactionProtocol::open(engine::EmitStream stream) {
   const std::string journal = journal::hex(std::span(stream.journal).first(stream.journal.size() / 2));
   MarkPlace place{mark_group_prefix(options_.prefix) + journal, options_.prefix + stream.type};
   const journal::LogShard shard = stream.id.shard;
-  streams_.insert_or_assign(shard, Stream{std::move(stream), std::move(place)});
+  Stream opened{.place = std::move(place),
+                .log_name = fmt::format("{}/{}/{}", journal, stream.type, shard.shard.value),
+                .floors = decode_offsets(std::exchange(stream.floors, {})),
+                .committed = stream.mark_min,
+                .confirmed = stream.mark_min,
+                .needs_search = !stream.unfenced.empty()};
+  opened.spec = std::move(stream);
+  streams_.insert_or_assign(shard, std::move(opened));
   has_news_ = true;
 }
 
 void TransactionProtocol::producer_logged(const engine::EmitStreamId& id,
                                           const std::string& transactional_id) {
-  if (Stream* stream = find(id)) stream->logged = transactional_id;
+  Stream* stream = find(id);
+  if (stream == nullptr || transactional_id != stream->logging.first) return;
+  stream->logged = stream->logging;
+  stream->awaits_log = false;
+  log_producer(*stream, Floors::keep);
   has_news_ = true;
 }
 
@@ -82,6 +94,7 @@ void TransactionProtocol::ownership_proven(const engine::EmitStreamId& id) {
   if (stream == nullptr) return;
   const Sequence mark = std::exchange(stream->foreign_mark, std::nullopt).value();
   stream->spec.mark_min = {};
+  stream->floors = nullptr;
   set_reason(*stream, stream->recovery, why_beyond_log(stream->spec, stream->place, mark));
   notify_streams();
   has_news_ = true;
@@ -96,20 +109,25 @@ void TransactionProtocol::submit(const engine::EmitStreamId& id,
   stream->bytes += batch->bytes();
   stream->batches.push_back(std::move(batch));
   // Recovered emits may arrive after the mark has been read.
-  if (stream->mark && stream->batches.back()->sequences.front() <= *stream->mark)
-    advance(*stream, *stream->mark);
+  if (!stream->mark || stream->batches.back()->sequences.front() > *stream->mark) return;
+  stream->advance(*stream->mark);
+  confirm(*stream, stream->confirmed);
 }
 
 void TransactionProtocol::resubmit(const engine::EmitStreamId& id,
                                    std::vector<std::shared_ptr<const engine::EmitBatch>> batches) {
   Stream* stream = find(id);
   if (stream == nullptr) return;
+  stream->sent.clear();
   stream->batches.assign(batches.begin(), batches.end());
   stream->bytes = 0;
   for (const auto& batch : batches) stream->bytes += batch->bytes();
   // The stall lasts until a commit, unless nothing is left to send.
   stream->refusal = {.reason = stream->refusal.reason};
-  if (stream->mark) advance(*stream, *stream->mark);
+  if (stream->mark) {
+    stream->advance(*stream->mark);
+    confirm(*stream, stream->confirmed);
+  }
   notify_streams();
   has_news_ = true;
 }
@@ -129,7 +147,7 @@ std::vector<Event> TransactionProtocol::take_events(LaneIndex lane) {
   return std::exchange(events_[lane.value], {});
 }
 
-TransactionProtocol::Stream* TransactionProtocol::find(const engine::EmitStreamId& id) {
+Stream* TransactionProtocol::find(const engine::EmitStreamId& id) {
   const auto found = streams_.find(id.shard);
   return found != streams_.end() && found->second.spec.id == id ? &found->second : nullptr;
 }
@@ -156,6 +174,7 @@ std::optional<Request> TransactionProtocol::choose(std::int64_t now_ns) {
         fmt::format("{}{}-{}", transactional_id_prefix(options_.prefix), options_.host, ++producers_made_)};
   }
   if (auto request = next_recovery(now_ns)) return request;
+  if (auto request = next_confirmation(now_ns)) return request;
   return next_transaction(now_ns);
 }
 
@@ -168,11 +187,27 @@ std::optional<Request> TransactionProtocol::next_recovery(std::int64_t now_ns) {
     std::string& unfenced = stream.spec.unfenced;
     if (unfenced == producer_ || std::ranges::find(fenced_, unfenced) != fenced_.end()) unfenced.clear();
     if (!unfenced.empty()) return Fence{unfenced};
+    if (!stream.unconfirmed.empty()) continue;
     if (!read) read = ReadMarks{stream.place, stream.spec.shard_count, {}};
-    if (read->place == stream.place) read->streams.push_back(stream.spec.id);
+    if (read->place != stream.place) continue;
+    if (stream.needs_search && stream.floors) {
+      read->searches.push_back({stream.spec.id, read->streams.size(), stream.log_name, stream.confirmed,
+                                stream.spec.mark_max, stream.committed, stream.floors});
+    }
+    read->streams.push_back(stream.spec.id);
   }
   if (!read) return std::nullopt;
   return std::move(*read);
+}
+
+std::optional<Request> TransactionProtocol::next_confirmation(std::int64_t now_ns) {
+  using enum Confirmations::Urgency;
+  const bool is_hurried = std::ranges::any_of(streams_, [](const auto& entry) {
+    return !entry.second.unconfirmed.empty() && (entry.second.is_expedited || !entry.second.mark);
+  });
+  const std::optional<std::int64_t> due_ns = confirmations_.due_ns(is_hurried ? hurried : usual);
+  if (!due_ns || !is_due(*due_ns, now_ns)) return std::nullopt;
+  return confirmations_.request(now_ns);
 }
 
 // Probes and shared transactions alternate, so that neither starves the other.
@@ -181,11 +216,12 @@ std::optional<Request> TransactionProtocol::next_transaction(std::int64_t now_ns
   Stream* suspect = nullptr;
   std::size_t bytes = 0;
   bool is_urgent = false;
+  const std::pair needed(producer_, confirmations_.topics_added());
   for (auto& [shard, stream] : streams_) {
-    if (!stream.mark || stream.logged != producer_ || stream.batches.empty()) continue;
+    if (!stream.mark || stream.logged != needed || stream.batches.empty()) continue;
     if (stream.is_suspect()) {
       const engine::EmitBatch& batch = *stream.batches.front();
-      const bool is_at_refused = batch.sequences[first_after(batch, *stream.mark)] == stream.refused;
+      const bool is_at_refused = batch.sequences[Stream::first_after(batch, *stream.mark)] == stream.refused;
       if (suspect == nullptr && (!is_at_refused || is_due(stream.refusal.at_ns, now_ns))) suspect = &stream;
       continue;
     }
@@ -196,40 +232,18 @@ std::optional<Request> TransactionProtocol::next_transaction(std::int64_t now_ns
   const bool is_shared_due = !ready.empty() && (is_urgent || is_due(transaction_due_ns_, now_ns));
   if (suspect == nullptr && !is_shared_due) return std::nullopt;
   was_probe_ = suspect != nullptr && !(is_shared_due && was_probe_);
-  if (was_probe_)
-    return Transaction{{take_part(*suspect, options_.transaction_bytes)}, true, suspect->refused_at};
+  Transaction transaction{.is_probe = was_probe_, .floors = confirmations_.stable()};
+  if (was_probe_) {
+    transaction.parts.push_back(suspect->take_part(options_.transaction_bytes));
+    transaction.refused_at = suspect->refused_at;
+    return transaction;
+  }
   transaction_due_ns_ = now_ns + options_.interval_ns;
   queued_bytes_ = 0;
   // Each stream gets the same fraction of its backlog into the transaction.
   const std::size_t transactions = std::max<std::size_t>(bytes / options_.transaction_bytes, 1);
-  Transaction transaction;
-  for (Stream* stream : ready) transaction.parts.push_back(take_part(*stream, stream->bytes / transactions));
+  for (Stream* stream : ready) transaction.parts.push_back(stream->take_part(stream->bytes / transactions));
   return transaction;
-}
-
-// Takes whole log records, and at least one. A probe ends before the refused log record, or has only that.
-Transaction::Part TransactionProtocol::take_part(Stream& stream, std::size_t bytes_max) {
-  Transaction::Part part{stream.spec.id, stream.place, *stream.mark, {}};
-  std::size_t bytes = 0;
-  std::size_t emits = 0;
-  for (const auto& batch : stream.batches) {
-    const std::vector<Sequence>& sequences = batch->sequences;
-    const std::size_t first = first_after(*batch, part.mark);
-    std::size_t end = first;
-    const std::size_t emit_bytes = batch->bytes() / sequences.size();
-    for (; end < sequences.size(); ++end, ++emits, bytes += emit_bytes) {
-      if (sequences[end] == part.mark) continue;
-      const bool ends_probe =
-          stream.is_suspect() &&
-          (emits >= probe_emits_max || part.mark == stream.refused || sequences[end] == stream.refused);
-      if (emits > 0 && (bytes >= bytes_max || ends_probe)) break;
-      part.mark = sequences[end];
-    }
-    if (end > first) part.slices.push_back({batch, first, end});
-    if (end < sequences.size()) break;
-  }
-  stream.spec.mark_max = std::max(stream.spec.mark_max, part.mark);
-  return part;
 }
 
 // --- Outcomes
@@ -241,8 +255,7 @@ void TransactionProtocol::complete(const Outcome& outcome, std::int64_t now_ns) 
 }
 
 void TransactionProtocol::abandon(std::string failure, std::int64_t now_ns) {
-  if (std::holds_alternative<Fence>(*running_) || std::holds_alternative<ReadMarks>(*running_))
-    producer_.clear();
+  if (!std::holds_alternative<Transaction>(*running_)) end_producer();
   complete({std::move(failure)}, now_ns);
 }
 
@@ -274,33 +287,77 @@ void TransactionProtocol::apply(const ReadMarks& request, const Outcome& outcome
       fail_stream(*stream, stream->recovery, outcome.failure, now_ns);
       continue;
     }
-    const Sequence mark = outcome.marks[i];
-    if (mark > stream->spec.mark_max) {
-      // Usually the shard has a new home, and this host does not know it yet. Its append then fails.
-      stream->foreign_mark = mark;
-      stream->recovery.back_off(now_ns);
-      notify({Event::Kind::prove_ownership, stream->spec.id});
-      continue;
+    const auto found = outcome.found.find(stream->spec.id.shard);
+    recover(*stream, outcome.marks[i], found == outcome.found.end() ? Found{} : found->second, now_ns);
+  }
+}
+
+void TransactionProtocol::recover(Stream& stream, Sequence mark, const Found& found, std::int64_t now_ns) {
+  if (mark > stream.spec.mark_max) {
+    // Usually the shard has a new home, and this host does not know it yet. Its append then fails.
+    stream.foreign_mark = mark;
+    stream.recovery.back_off(now_ns);
+    return notify({Event::Kind::prove_ownership, stream.spec.id});
+  }
+  if (!found.undecided.empty()) {
+    stream.recovery = {};
+    stream.unconfirmed.push_back({{}, confirmations_.await(found.undecided, producer_, now_ns)});
+    return;
+  }
+  // The mark of a readable emit may have been aborted or deleted.
+  mark = std::max(mark, found.readable_max);
+  if (mark < stream.spec.mark_min && !found.is_complete)
+    return fail_stream(stream, stream.recovery, why_out_of_date(stream.spec, stream.place), now_ns);
+  stream.recovery = {};
+  stream.committed = std::max(stream.committed, mark);
+  if (std::exchange(stream.needs_search, false)) {
+    stream.aborted = {found.aborted.begin(), found.aborted.upper_bound({stream.committed, UINT32_MAX})};
+    if (!stream.aborted.empty()) options_.warn(why_sent_again(stream.spec, stream.aborted.size()));
+  }
+  stream.advance(stream.confirmed);
+  confirm(stream, *stream.mark);
+}
+
+void TransactionProtocol::apply(const ReadEnds&, const Outcome& outcome, std::int64_t now_ns) {
+  const bool is_trusted = confirmations_.apply(outcome, now_ns);
+  const bool are_floors_due = now_ns >= floors_due_ns_;
+  if (are_floors_due) floors_due_ns_ = now_ns + floors_pause_ns;
+  for (auto& [shard, stream] : streams_) {
+    std::deque<Unconfirmed>& waiting = stream.unconfirmed;
+    if (!is_trusted && !waiting.empty()) stream.doubt();
+    for (; !waiting.empty() && waiting.front().wait->is_over; waiting.pop_front()) {
+      if (stream.mark) confirm(stream, waiting.front().mark);
+      if (!stream.mark && stream.spec.unfenced.empty()) stream.recovery = {};
     }
-    if (mark < stream->spec.mark_min) {
-      fail_stream(*stream, stream->recovery, why_out_of_date(stream->spec, stream->place), now_ns);
-      continue;
+    if (!waiting.empty() && !waiting.front().wait->hang.empty()) {
+      // The operator's abort must not hit the records of a later transaction.
+      if (waiting.front().wait->producer == producer_) end_producer();
+      stream.doubt();
+      set_reason(stream, stream.recovery, waiting.front().wait->hang);
     }
-    stream->recovery = {};
-    advance(*stream, mark);
+    if (are_floors_due) log_producer(stream, Floors::refresh);
   }
 }
 
 void TransactionProtocol::apply(const Transaction& request, const Outcome& outcome, std::int64_t now_ns) {
+  if (outcome.failure.empty() && !outcome.has_begun) {
+    transaction_due_ns_ = now_ns;
+    return confirmations_.learn(outcome.stable);
+  }
+  const auto wait =
+      outcome.failure.empty() ? confirmations_.await(outcome.written, producer_, now_ns) : nullptr;
   for (const Transaction::Part& part : request.parts) {
     Stream* stream = find(part.stream);
     if (stream == nullptr) continue;
     if (outcome.failure.empty()) {
-      advance(*stream, part.mark);
+      stream->committed = part.mark;
+      stream->advance(part.through);
+      stream->unconfirmed.push_back({*stream->mark, wait});
     } else if (outcome.has_begun) {
-      stream->mark.reset();
+      stream->doubt();
+      stream->needs_search = stream->needs_search || outcome.may_have_committed;
       stream->spec.unfenced = producer_;
-      stream->spec.mark_min = outcome.may_have_committed ? stream->committed : Sequence{};
+      if (outcome.may_have_committed) stream->spec.mark_min = stream->committed;
       if (outcome.refusals.empty()) stream->refusal = {};  // this failure has another cause
     }
   }
@@ -309,7 +366,7 @@ void TransactionProtocol::apply(const Transaction& request, const Outcome& outco
   } else if (outcome.refusals.empty()) {
     fail_producer(outcome.failure, now_ns);
   } else {
-    if (outcome.has_begun) producer_.clear();
+    if (outcome.has_begun) end_producer();
     apply_refusals(request, outcome, now_ns);
   }
 }
@@ -335,9 +392,19 @@ void TransactionProtocol::apply_refusals(const Transaction& request, const Outco
           .faulty = find_faulty(request, outcome)});
 }
 
+// The abort of its open transaction also hits earlier records that have no marker.
+void TransactionProtocol::end_producer() {
+  for (auto& [shard, stream] : streams_) {
+    if (!stream.mark || stream.unconfirmed.empty()) continue;
+    stream.doubt();
+    stream.spec.unfenced = producer_;
+  }
+  producer_.clear();
+}
+
 void TransactionProtocol::fail_producer(const std::string& reason, std::int64_t now_ns) {
   if (reason != retry_.reason) options_.warn(fmt::format("replacing the transactional producer: {}", reason));
-  producer_.clear();
+  end_producer();
   retry_.reason = reason;
   if (++retry_.failures <= producer_failures_tolerated) return;
   retry_.at_ns = now_ns + producer_pauses.pause_ms(retry_.failures - 1, 0) * ns_per_ms;
@@ -349,10 +416,6 @@ void TransactionProtocol::fail_stream(const Stream& stream, Retry& retry, const 
   retry.back_off(now_ns);
 }
 
-void TransactionProtocol::Retry::back_off(std::int64_t now_ns) {
-  at_ns = now_ns + stream_pauses.pause_ms(++failures, 0) * ns_per_ms;
-}
-
 void TransactionProtocol::set_reason(const Stream& stream, Retry& retry, const std::string& reason) const {
   if (reason == retry.reason) return;
   options_.warn(fmt::format("type {} shard {}: its outputs wait in its log: {}", stream.spec.type,
@@ -360,20 +423,29 @@ void TransactionProtocol::set_reason(const Stream& stream, Retry& retry, const s
   retry.reason = reason;
 }
 
-void TransactionProtocol::advance(Stream& stream, Sequence mark) {
-  // Kafka may have deleted the mark since this host learned of a commit.
-  mark = std::max(mark, stream.committed);
-  stream.mark = stream.committed = mark;
-  while (!stream.batches.empty() && stream.batches.front()->sequences.back() <= mark) {
-    stream.bytes -= stream.batches.front()->bytes();
-    stream.batches.pop_front();
-  }
-  if (stream.refused != Sequence{} && (stream.refused <= mark || stream.batches.empty())) {
-    stream.refused_at.reset();
-    stream.refused = {};
-    stream.refusal = {};
-  }
+void TransactionProtocol::confirm(Stream& stream, Sequence mark) {
+  stream.confirm(mark);
   notify({.kind = Event::Kind::committed, .stream = stream.spec.id, .mark = mark});
+}
+
+void TransactionProtocol::log_producer(Stream& stream, Floors floors) {
+  const std::pair needed(producer_, confirmations_.topics_added());
+  // The lane's answer names only the transactional id, so one request for each id may be under way.
+  if (!stream.mark || producer_.empty() || (stream.awaits_log && stream.logging.first == producer_)) return;
+  if (stream.logging == needed && floors == Floors::keep) return;
+  SharedOffsets next = stream.next_floors(confirmations_.stable());
+  const bool is_idle = stream.confirmed == stream.logged_confirmed;
+  if (stream.logging == needed &&
+      distance(*stream.floors, *next) < (is_idle ? idle_floors_lag_max : floors_lag_max))
+    return;
+  stream.floors = std::move(next);
+  stream.logged_confirmed = stream.confirmed;
+  stream.logging = needed;
+  stream.awaits_log = true;
+  notify({.kind = Event::Kind::log_producer,
+          .stream = stream.spec.id,
+          .text = producer_,
+          .floors = encode_offsets(*stream.floors)});
 }
 
 void TransactionProtocol::notify_streams() {
@@ -389,10 +461,7 @@ void TransactionProtocol::notify_streams() {
       stream.stall = stall;
       notify({Event::Kind::stalled, stream.spec.id, stall});
     }
-    if (stream.mark && !producer_.empty() && stream.logging != producer_) {
-      stream.logging = producer_;
-      notify({Event::Kind::log_producer, stream.spec.id, producer_});
-    }
+    log_producer(stream, Floors::keep);
   }
 }
 

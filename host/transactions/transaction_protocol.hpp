@@ -17,7 +17,9 @@
 #include <vector>
 
 #include "host/engine/messages/transaction_port.hpp"
+#include "host/transactions/confirmations.hpp"
 #include "host/transactions/requests.hpp"
+#include "host/transactions/stream.hpp"
 
 namespace shoal::transactions {
 
@@ -34,12 +36,13 @@ class TransactionProtocol final : public engine::TransactionPort {
     std::int64_t interval_ns = 100'000'000;  // from the start of one transaction to that of the next
     // The approximate limit of a transaction. When this much is queued, the interval does not apply.
     std::size_t transaction_bytes = 16 * 1024 * 1024;
+    Confirmations::Options confirmations{};
     std::function<void(LaneIndex)> wake_lane;  // called when a lane that had no events gets one
     std::function<void(const std::string&)> warn = [](const std::string&) {};
   };
 
   explicit TransactionProtocol(Options options)
-      : options_(std::move(options)), events_(options_.lane_count) {}
+      : options_(std::move(options)), events_(options_.lane_count), confirmations_(options_.confirmations) {}
 
   void open(engine::EmitStream stream) override;
   void producer_logged(const engine::EmitStreamId& id, const std::string& transactional_id) override;
@@ -62,54 +65,27 @@ class TransactionProtocol final : public engine::TransactionPort {
   bool has_news() const { return has_news_; }
 
  private:
-  // Consecutive failures, and the end of the pause after the last one.
-  struct Retry {
-    std::uint32_t failures = 0;
-    std::int64_t at_ns = 0;
-    std::string reason{};
-
-    void back_off(std::int64_t now_ns);  // after a failure of a stream
-  };
-  struct Stream {
-    engine::EmitStream spec;
-    MarkPlace place;
-    std::optional<journal::Sequence> mark{};  // empty until it is read, and while a commit is in doubt
-    journal::Sequence committed{};            // the highest mark that was ever known
-    std::string logging{};                    // the transactional id that the lane was asked to log
-    std::string logged{};
-    // A mark beyond the log, until the lane has shown that no later owner of the log can have committed it.
-    std::optional<journal::Sequence> foreign_mark{};
-    std::deque<std::shared_ptr<const engine::EmitBatch>> batches{};  // those with emits above the mark
-    std::size_t bytes = 0;
-    bool is_expedited = false;
-    // Up to this log record, the stream has its own transactions, since Kafka may refuse one of its emits.
-    journal::Sequence suspect_through{};
-    journal::Sequence refused{};              // the log record that Kafka has refused
-    Retry refusal{};                          // of that log record
-    std::optional<std::size_t> refused_at{};  // the index of its first refused emit in its batch
-    Retry recovery{};                         // of fencing and of reading the mark
-    std::string stall{};                      // the reason that the lane knows
-
-    const std::string& issue() const { return recovery.reason.empty() ? refusal.reason : recovery.reason; }
-    bool is_suspect() const { return *mark < suspect_through; }
-  };
-
   Stream* find(const engine::EmitStreamId& id);
   bool is_due(std::int64_t at_ns, std::int64_t now_ns);
   std::optional<Request> choose(std::int64_t now_ns);
   std::optional<Request> next_recovery(std::int64_t now_ns);
+  std::optional<Request> next_confirmation(std::int64_t now_ns);
   std::optional<Request> next_transaction(std::int64_t now_ns);
-  static Transaction::Part take_part(Stream& stream, std::size_t bytes_max);
 
   void apply(const InitProducer& request, const Outcome& outcome, std::int64_t now_ns);
   void apply(const Fence& request, const Outcome& outcome, std::int64_t now_ns);
   void apply(const ReadMarks& request, const Outcome& outcome, std::int64_t now_ns);
+  void recover(Stream& stream, journal::Sequence mark, const Found& found, std::int64_t now_ns);
+  void apply(const ReadEnds& request, const Outcome& outcome, std::int64_t now_ns);
   void apply(const Transaction& request, const Outcome& outcome, std::int64_t now_ns);
   void apply_refusals(const Transaction& request, const Outcome& outcome, std::int64_t now_ns);
+  void end_producer();
   void fail_producer(const std::string& reason, std::int64_t now_ns);
   void fail_stream(const Stream& stream, Retry& retry, const std::string& reason, std::int64_t now_ns) const;
   void set_reason(const Stream& stream, Retry& retry, const std::string& reason) const;
-  void advance(Stream& stream, journal::Sequence mark);
+  void confirm(Stream& stream, journal::Sequence mark);
+  enum class Floors : std::uint8_t { keep, refresh };
+  void log_producer(Stream& stream, Floors floors);
   void notify_streams();
   void notify(engine::TransactionEvent event);
 
@@ -117,6 +93,8 @@ class TransactionProtocol final : public engine::TransactionPort {
   std::map<journal::LogShard, Stream> streams_;
   std::vector<std::vector<engine::TransactionEvent>>
       events_;  // by lane; the lanes' back-pressure bounds them
+  Confirmations confirmations_;
+  std::int64_t floors_due_ns_ = 0;
   std::shared_ptr<const Request> running_;
   std::string producer_;  // the transactional id; empty if the host has no usable producer
   std::uint64_t producers_made_ = 0;

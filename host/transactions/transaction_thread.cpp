@@ -54,7 +54,9 @@ struct TransactionThread::Shared {
         if (!due_ns) changed.wait(lock);
         continue;
       }
-      request_began = now;
+      // A search takes as long as there are records to read, and each of its fetches has a timeout.
+      const auto* read = std::get_if<ReadMarks>(request.get());
+      if (read == nullptr || read->searches.empty()) request_began = now;
       lock.unlock();
       const Outcome outcome = execute(*request);
       lock.lock();

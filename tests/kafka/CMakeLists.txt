@@ -241,6 +241,7 @@ shoal_kafka_test(large_join TIMEOUT 900)
 set_property(TEST kafka.large_join PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ORDERS_MODULE=$<TARGET_FILE:orders>)
 shoal_kafka_test(leader_change TIMEOUT 900)
+shoal_kafka_test(lost_markers TIMEOUT 1200)
 shoal_kafka_test(moving_year TIMEOUT 900)
 shoal_kafka_test(pacing TIMEOUT 600)
 shoal_kafka_test(new GATE TIMEOUT 600 COMMAND test_new.py Sampling)

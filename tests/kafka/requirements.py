@@ -9,7 +9,7 @@ import sys
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-# 4.3 and 4.4 lose committed transactions when a single broker restarts (KAFKA-20734).
+# With 4.3 and 4.4, a restart of a broker can leave transactions hanging (see test_lost_markers.py).
 KAFKA_VERSION = os.environ.get("SHOAL_TEST_KAFKA", "4.2.2")
 JARS = HERE.parents[1] / "build" / f"kafka-{KAFKA_VERSION}"
 SKIPPED = 77

@@ -106,7 +106,7 @@ class ExactlyOnce(ExactlyOnceCase):
     SETTINGS = {
         "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
         f"PROXIED://127.0.0.1:{BEHIND_PROXY}",
-        "advertised.listeners": "PLAINTEXT://127.0.0.1:{port}," f"PROXIED://127.0.0.1:{PROXY}",
+        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY}",
         "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "allow.everyone.if.no.acl.found": "true",
@@ -215,7 +215,10 @@ class ExactlyOnce(ExactlyOnceCase):
         self.send()
 
         def remedy():
-            return re.search(r"BROKER (abort .*? \d+)'", " ".join(host.shoal("why")[1].split()))
+            return re.search(
+                r"--bootstrap-server \S+ (abort .*? --start-offset \d+)",
+                " ".join(host.shoal("why")[1].split()),
+            )
 
         words = host.wait(remedy, "`shoal why` names the partition", every=0.5)[1].split()
         tool = java_group.java("org.apache.kafka.tools.TransactionsCommand", "--bootstrap-server")
@@ -337,7 +340,6 @@ class ExactlyOnce(ExactlyOnceCase):
             self.wait_unhealthy(host, "wait in its log", advice)
             for operation in acls[name]["operations"]:
                 self.allow(operation, *resources[name])
-        self.allow("Read", *resources["rights.out"])  # for the test's consumer
         self.finish(host)
 
     def test_a_mark_beyond_a_restored_log_is_named_even_after_the_log_has_grown(self):
@@ -386,20 +388,31 @@ class ExactlyOnce(ExactlyOnceCase):
         java_group.administer("consumer.group.ConsumerGroupCommand", self.bootstrap, *words)
         return group, topic, {mark.partition: mark.offset for mark in marks if mark.offset > 0}
 
-    def test_outputs_in_doubt_wait_until_a_lost_mark_is_back(self):
+    def test_outputs_in_doubt_are_found_in_their_topic_if_their_mark_is_lost(self):
+        self.begin("found")
+        host = self.host("account", self.proxy.address).start_ready()
+        self.crash_and_lose_marks(host)
+        self.finish(host.start())
+
+    def test_unreadable_outputs_in_doubt_wait_until_a_lost_mark_is_back(self):
         self.begin("lost")
         host = self.host("account", self.proxy.address).start_ready()
         marks = self.crash_and_lose_marks(host)
+        self.allow("Write", "--topic", "lost.out")  # and so denies Read
         self.wait_unhealthy(host.start(), "has lost the output position")
         host.kill()
         self.wait_unhealthy(host.start(), "has lost the output position")
         topics.commit(self.bootstrap, *marks)
+        self.wait_ready(host)
+        host.says("cannot be found and sent again")
+        self.allow("Read", "--topic", "lost.out")
         self.finish(host)
 
-    def test_outputs_in_doubt_can_be_sent_without_their_mark(self):
+    def test_unreadable_outputs_in_doubt_can_be_sent_without_their_mark(self):
         self.begin("expired")
         host = self.host("account", self.proxy.address, log="kafka").start_ready()
         self.crash_and_lose_marks(host)
+        self.allow("Write", "--topic", "expired.out")
         self.wait_unhealthy(host.start(), "has lost the output position", "at_least_once")
         file = host.folder / "application.toml"
         application = host.shoal("app", "show", "--document")[1]
@@ -409,6 +422,7 @@ class ExactlyOnce(ExactlyOnceCase):
             self.assertEqual(0, code, output)
             self.send()
             self.wait_ready(host)
+        self.allow("Read", "--topic", "expired.out")
 
         def distinct():
             self.out.counts()

@@ -18,7 +18,7 @@ bool handle_transaction_events(LaneContext& ctx) {
     TransactionalEmits& emits = shard->journal()->transactions();
     switch (event.kind) {
       case TransactionEvent::Kind::log_producer:
-        shard->journal()->log_producer(std::move(event.text));
+        shard->journal()->log_producer(std::move(event.text), std::move(event.floors));
         has_appended = true;
         break;
       case TransactionEvent::Kind::prove_ownership:

@@ -2,8 +2,9 @@
 // TransactionPort is the interface through which lanes hand the emits of exactly-once types to the host's
 // transactional producer. host/transactions implements it, and its README has the protocol.
 //
-// A shard's *mark* is the sequence number of the last log record whose emits Kafka has committed. No call
-// waits for Kafka. Calls for a stream that was closed are ignored. [lane]
+// A shard's *mark* is the sequence number of the last log record whose emits Kafka has committed. Its
+// *floors* are offsets of the output topics, from which its unconfirmed emits can be found; lanes only store
+// them. No call waits for Kafka. Calls for a stream that was closed are ignored. [lane]
 
 #include <cstddef>
 #include <cstdint>
@@ -37,6 +38,7 @@ struct EmitStream {
   journal::Sequence mark_max{};
   // A lower mark is out of date, and so does not tell which emits `unfenced` has committed.
   journal::Sequence mark_min{};
+  std::string floors{};
 };
 
 // All emits of some committed log records of one shard, in order.
@@ -60,9 +62,9 @@ struct FaultyEmit {
 
 struct TransactionEvent {
   enum class Kind : std::uint8_t {
-    log_producer,     // the transactional id `text` must be appended to the shard's log
+    log_producer,     // the transactional id `text` and `floors` must be appended to the shard's log
     prove_ownership,  // a log record must be appended, to show that the shard still owns its log
-    committed,        // the shard's mark has reached `mark`
+    committed,        // consumers can read the shard's emits up to `mark`
     stalled,          // the shard's emits wait for the reason `text`, or no longer wait if that is empty
     refused,          // Kafka has refused an emit to `output`; it will be retried
   };
@@ -73,6 +75,7 @@ struct TransactionEvent {
   journal::Sequence mark{};
   OutputIndex output = 0;
   FaultyEmit faulty{};  // for `refused`
+  std::string floors{};
 };
 
 class TransactionPort {
@@ -85,7 +88,7 @@ class TransactionPort {
   virtual void producer_logged(const EmitStreamId& stream, const std::string& transactional_id) = 0;
   // Answers `prove_ownership`, when that log record is committed.
   virtual void ownership_proven(const EmitStreamId& stream) = 0;
-  // Queues the batch until it is committed. The caller bounds the bytes that it has queued.
+  // Queues the batch until it is readable. The caller bounds the bytes that it has queued.
   virtual void submit(const EmitStreamId& stream, std::shared_ptr<const EmitBatch> batch) = 0;
   // Replaces all queued batches, and ends the pause after a refusal. A transaction that has begun may still
   // commit.

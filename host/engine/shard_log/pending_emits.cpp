@@ -43,6 +43,10 @@ std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record) {
   const std::optional<std::string>& value = record.headers.back().second;
   if (!value) return std::nullopt;
   std::string_view text = *value;
+  return take_emit_id(text);
+}
+
+std::optional<journal::EmitId> take_emit_id(std::string_view& text) {
   const auto index = take_last<std::uint32_t>(text);
   const auto sequence = take_last<std::uint64_t>(text);
   if (!index || !sequence) return std::nullopt;

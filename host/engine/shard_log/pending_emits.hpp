@@ -24,6 +24,8 @@
 
 namespace shoal::engine {
 
+// Parses an emit's id, and leaves the name of its log in `text`.
+std::optional<journal::EmitId> take_emit_id(std::string_view& text);
 // Parses the id that the host has added as the record's last header.
 std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record);
 

@@ -525,9 +525,9 @@ bool ShardJournal::try_end_light_checkpoint() {
   return checkpoint_.try_end_light();
 }
 
-void ShardJournal::log_producer(std::string transactional_id) {
+void ShardJournal::log_producer(std::string transactional_id, std::string floors) {
   flush();
-  tables_.transactions.log_producer(std::move(transactional_id));
+  tables_.transactions.log_producer(std::move(transactional_id), std::move(floors));
 }
 
 void ShardJournal::prove_ownership() {

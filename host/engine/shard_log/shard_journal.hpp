@@ -336,7 +336,7 @@ class ShardJournal {
   journal::ResumePoint begin_light_checkpoint();
   bool try_end_light_checkpoint();
   // Appends the id of the transactional producer that is about to send the shard's emits.
-  void log_producer(std::string transactional_id);
+  void log_producer(std::string transactional_id, std::string floors);
   void prove_ownership();
 
  private:

@@ -1,6 +1,7 @@
 #include "host/engine/shard_log/transactional_emits.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "host/engine/counters/dead_letter.hpp"
@@ -8,37 +9,46 @@
 
 namespace shoal::engine {
 
+std::string_view TransactionalEmits::journal_name() const {
+  return pending_.log_name().substr(0, pending_.log_name().find('/'));
+}
+
 void TransactionalEmits::replay(const journal::Producer& record) {
   producer_ = record.transactional_id;
   mark_max_ = record.mark_max;
   mark_min_ = record.mark_min;
-  mark_journal_ = record.journal;
+  place_ = record.journal;
   pending_.take_replayed_done();  // those may have been sent without a transaction
 }
 
 // The log may grow before its mark is checked. A later owner must still notice a mark beyond the present end.
 void TransactionalEmits::recovered() {
-  const std::string_view name = pending_.log_name().substr(0, pending_.log_name().find('/'));
-  const bool is_imported = std::exchange(mark_journal_, name) != name;
+  const bool is_imported = place_.substr(0, place_.find('/')) != journal_name();
+  if (is_imported) place_ = journal_name();
   if (producer_.empty()) return;
-  const std::pair logged{mark_min_, mark_max_};
+  const std::tuple logged{mark_min_, mark_max_, place_.size()};
   if (mark_max_ == journal::Sequence{}) {
     mark_max_ = journal::Sequence{log_.next().value - 1};
     mark_min_ = std::max(mark_min_, pending_.take_replayed_done());
   }
-  if (is_imported || !is_on() || !pending_.awaits_reports()) mark_min_ = {};
-  if (logged != std::pair{mark_min_, mark_max_}) log_.append(producer_record());
+  if (is_imported || !is_on() || !pending_.awaits_reports()) {
+    mark_min_ = {};
+    place_ = journal_name();
+  }
+  if (logged != std::tuple{mark_min_, mark_max_, place_.size()}) log_.append(producer_record());
 }
 
 // A producer is only ever given emits that are in the log, so it needs no fence if all of them are done.
 void TransactionalEmits::open(std::string type, std::uint32_t shard_count, std::uint64_t ownership) {
   stream_ = EmitStreamId{log_.shard(), shared_->lane, ownership};
   shared_->port->open({*stream_, std::move(type), shard_count, journal_,
-                       pending_.awaits_reports() ? producer_ : "", mark_max_, mark_min_});
+                       pending_.awaits_reports() ? producer_ : "", mark_max_, mark_min_,
+                       place_.substr(std::min(place_.size(), journal_name().size() + 1))});
 }
 
 void TransactionalEmits::clear() {
   producer_.clear();
+  place_.clear();
   mark_max_ = mark_min_ = awaited_ = proof_ = staged_through_ = submitted_ = replaced_ = {};
   faulty_ = {};
   refusals_ = 0;
@@ -55,7 +65,10 @@ void TransactionalEmits::clear() {
   is_expedited_ = false;
 }
 
-void TransactionalEmits::log_producer(std::string transactional_id) {
+void TransactionalEmits::log_producer(std::string transactional_id, std::string floors) {
+  place_ = journal_name();
+  if (!floors.empty() && cluster::active_version() >= output_floors_version)
+    place_ += '/' + std::move(floors);
   producer_ = std::move(transactional_id);
   mark_max_ = {};
   awaited_ = log_.next();
@@ -68,7 +81,8 @@ void TransactionalEmits::confirm_producer() {
 }
 
 void TransactionalEmits::prove_ownership() {
-  mark_min_ = {};  // the operator will be advised to reset the mark
+  mark_min_ = {};           // the operator will be advised to reset the mark
+  place_ = journal_name();  // without floors: another copy of the log has sent emits with the same ids
   proof_ = log_.next();
   log_.append(producer_record());
 }

@@ -1,7 +1,7 @@
 #pragma once
 // TransactionalEmits is a shard's side of exactly-once output (see host/transactions/README.md). It passes
-// the emits of committed log records to the host's transactional producer, keeps them until Kafka has
-// committed them, and maintains the log's `producer` record, which tells the next owner whom to fence.
+// the emits of committed log records to the host's transactional producer, keeps them until consumers
+// can read them, and maintains the log's `producer` record, which tells the next owner whom to fence.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane. For a type with
 // at-least-once output, it only carries an existing `producer` record over into checkpoints.
@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/version.hpp"
 #include "host/engine/counters/counters.hpp"
 #include "host/engine/messages/transaction_port.hpp"
 #include "host/engine/shard_log/log_appender.hpp"
@@ -23,6 +24,8 @@
 #include "host/engine/shard_tables/checkpoint_writer.hpp"
 
 namespace shoal::engine {
+
+inline constexpr cluster::Version output_floors_version = 4;  // adds them to `producer` records
 
 class TransactionalEmits {
  public:
@@ -52,7 +55,7 @@ class TransactionalEmits {
   // Closes the stream, and forgets everything.
   void clear();
   // Appends a `producer` record. Requires: nothing is staged for the next log record.
-  void log_producer(std::string transactional_id);
+  void log_producer(std::string transactional_id, std::string floors);
   // Repeats the `producer` record, and reports its commit. Requires: the same as `log_producer`.
   void prove_ownership();
   void log_committed(journal::Sequence through) {
@@ -105,7 +108,8 @@ class TransactionalEmits {
   std::map<journal::EmitId, RetainedEmit> copy_before(journal::Sequence end) const;
 
  private:
-  journal::Producer producer_record() const { return {producer_, mark_max_, mark_min_, mark_journal_}; }
+  journal::Producer producer_record() const { return {producer_, mark_max_, mark_min_, place_}; }
+  std::string_view journal_name() const;
   void confirm_producer();
   void confirm_ownership();
   void submit_staged();
@@ -128,9 +132,9 @@ class TransactionalEmits {
   std::string producer_;
   journal::Sequence mark_max_{};
   journal::Sequence mark_min_{};  // follows each commit, without being logged
-  std::string mark_journal_;
-  journal::Sequence awaited_{};  // that record's sequence number, until it is committed
-  journal::Sequence proof_{};    // the same for the record of `prove_ownership`
+  std::string place_;             // the journal's name; then a slash and the floors, if there are any
+  journal::Sequence awaited_{};   // that record's sequence number, until it is committed
+  journal::Sequence proof_{};     // the same for the record of `prove_ownership`
 
   std::shared_ptr<EmitBatch> staged_;
   journal::Sequence staged_through_{};

@@ -32,6 +32,8 @@ const char* name_of(LaneBug bug) {
                                 "splits_turns",
                                 "forgets_producer_id",
                                 "trusts_lost_marks",
+                                "trusts_commits",
+                                "trusts_aborted_marks",
                                 "takes_foreign_marks",
                                 "overtakes_retries",
                                 "ignores_stalled_outputs",

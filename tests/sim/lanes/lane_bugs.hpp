@@ -35,6 +35,8 @@ enum class LaneBug : std::uint8_t {
   splits_turns,                // a transaction is committed between two emits of a turn
   forgets_producer_id,         // a checkpoint loses the transactional id
   trusts_lost_marks,           // a missing mark is taken to mean that a commit has failed
+  trusts_commits,              // emits that were aborted after their commit are not sent again
+  trusts_aborted_marks,        // readable emits are sent again if their mark was aborted
   takes_foreign_marks,         // the marks of another journal are used
   overtakes_retries,           // an entity's later input runs while its retried turn waits
   ignores_stalled_outputs,     // a shard runs asks although it is at its limit of stalled outputs

@@ -195,9 +195,11 @@ void LaneWorld::Host::make_lane() {
   options.outputs = {{"out", {}}, {"dead-letters", {}}};
   options.producer = &sender_;
   if (world_.plan_.is_exactly_once) {
+    // With sound brokers, the marks alone must suffice.
+    const bool may_read_outputs = world_.plan_.loses_markers || number_ % 2 == 0;
     transactions_.emplace(MemoryTransactionClient::Options{
         &world_.transactions_, &world_.chance_, std::to_string(number_), world_.plan_.bug,
-        [this](const std::string& what) { world_.trace(number_, what); }});
+        [this](const std::string& what) { world_.trace(number_, what); }, may_read_outputs});
     options.transactions = &transactions_->port();
     options.uncommitted_bytes_max = 4'000;
   }

@@ -71,6 +71,7 @@ struct LanePlan {
   bool is_large = false;  // entities have rows and reminders, which do not fit into memory; requires a store
   bool has_erasures = false;     // further entities are erased and created again
   bool is_exactly_once = false;  // emits and dead letters are sent in transactions
+  bool loses_markers = false;    // see MemoryTransactions
   bool replaces_module = false;
   std::uint32_t standbys = 0;  // further hosts that read ahead; they are the next to take the shards
   tests::BuildBug build_bug = tests::BuildBug::none;

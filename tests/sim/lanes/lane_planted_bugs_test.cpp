@@ -88,12 +88,13 @@ void expect_resurrection(LaneBug bug) {
   FAIL() << name_of(bug) << " was not caught";
 }
 
-void expect_caught_in_transactions(LaneBug bug, std::string_view breach) {
+void expect_caught_in_transactions(LaneBug bug, std::string_view breach,
+                                   decltype(&run_lane_transactions) scenario = run_lane_transactions) {
   for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_bug; ++seed) {
-    const LaneRun run = run_lane_transactions(seed, bug);
+    const LaneRun run = scenario(seed, bug, nullptr);
     if (run.breaches.empty() || !run.breaches.front().starts_with(breach)) continue;
     std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
-    const LaneRun without_bug = run_lane_transactions(seed, LaneBug::none);
+    const LaneRun without_bug = scenario(seed, LaneBug::none, nullptr);
     EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
     return;
   }
@@ -149,6 +150,14 @@ TEST(BugInTransactions, ASplitTurnIsCaught) { expect_caught_in_transactions(Lane
 
 TEST(BugInTransactions, ATrustedLostMarkIsCaught) {
   expect_caught_in_transactions(LaneBug::trusts_lost_marks, "repeated");
+}
+
+TEST(BugInTransactions, ATrustedCommitIsCaught) {
+  expect_caught_in_transactions(LaneBug::trusts_commits, "what", run_lane_lost_markers);
+}
+
+TEST(BugInTransactions, ATrustedAbortedMarkIsCaught) {
+  expect_caught_in_transactions(LaneBug::trusts_aborted_marks, "repeated", run_lane_lost_markers);
 }
 
 TEST(BugInTransactions, AnIdThatACheckpointForgetsIsCaught) {

@@ -156,6 +156,17 @@ LaneTypes stage_types() {
 }
 
 // In half of the runs with a store, the state is larger than memory.
+LanePlan transactions_plan(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = plan_of(seed, LaneBug::none);
+  plan.is_exactly_once = true;
+  plan.closes_shards = seed % 5 == 1;
+  plan.has_refusals = seed % 7 == 3;
+  plan.has_dead_letters = seed % 7 == 4 && !plan.remakes_topics;
+  plan.bug = bug;
+  plan.trace = trace;
+  return plan;
+}
+
 LaneRun run(LanePlan plan, std::uint64_t seed) {
   plan.is_large = plan.is_large || (plan.has_store && std::popcount(seed) % 2 == 0);
   spdlog::set_level(plan.trace == nullptr ? spdlog::level::off : spdlog::level::info);
@@ -194,13 +205,12 @@ LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace) 
 }
 
 LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
-  LanePlan plan = plan_of(seed, LaneBug::none);
-  plan.is_exactly_once = true;
-  plan.closes_shards = seed % 5 == 1;
-  plan.has_refusals = seed % 7 == 3;
-  plan.has_dead_letters = seed % 7 == 4 && !plan.remakes_topics;
-  plan.bug = bug;
-  plan.trace = trace;
+  return run(transactions_plan(seed, bug, trace), seed);
+}
+
+LaneRun run_lane_lost_markers(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = transactions_plan(seed, bug, trace);
+  plan.loses_markers = true;
   return run(plan, seed);
 }
 

@@ -26,6 +26,8 @@ LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
 LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // The types have exactly-once output.
 LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// The same with brokers that lose transaction markers.
+LaneRun run_lane_lost_markers(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Handlers throw Retry.
 LaneRun run_lane_retried_turns(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // The sink always rejects some emits, and an operator skips them. Every other seed has exactly-once output.

@@ -34,6 +34,7 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
     oracle_.sunk(record);
   };
   if (plan.has_refusals && !plan.is_exactly_once) oracle_.let_emits_overtake();
+  if (plan.loses_markers) transactions_.lose_markers();
   if (plan.has_junk) oracle_.expect_all_tells();
   if (plan.has_skips) begin_skips();
   if (plan.has_pipelines) begin_pipelines();
@@ -443,7 +444,8 @@ LaneRun LaneWorld::run() {
           stalls_,
           type_counters_->breaker_trips,
           fragmented_.torn,
-          resumes_.coverage};
+          resumes_.coverage,
+          transactions_.lost()};
 }
 
 }  // namespace shoal::sim

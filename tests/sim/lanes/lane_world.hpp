@@ -49,6 +49,7 @@ struct LaneRun {
   std::uint64_t breaker_trips = 0;
   std::uint64_t torn = 0;  // recoveries whose log has ended inside a record
   StoreCoverage coverage{};
+  std::uint64_t aborted_after_commit = 0;  // emits
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;

@@ -109,6 +109,22 @@ TEST(LaneWorld, CommitsEachEmitOnceAndInOrder) {
   EXPECT_GT(emits, 5 * seeds);
 }
 
+TEST(LaneWorld, CommitsEachEmitOnceAlthoughMarkersAreLost) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_lost_markers(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 4;
+  std::uint64_t aborted = 0;
+  for (const std::uint64_t seed : seed_batch(seeds)) {
+    const LaneRun run = run_lane_lost_markers(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    aborted += run.aborted_after_commit;
+  }
+  EXPECT_GT(aborted, seeds / 2);
+}
+
 TEST(LaneWorld, RetriedTurnsRunOnceAndInOrder) {
   if (const auto seed = lane_seed_to_trace()) {
     const LaneRun run = run_lane_retried_turns(*seed, LaneBug::none, &std::cout);

@@ -1,5 +1,6 @@
 #include "tests/sim/lanes/memory_transaction_client.hpp"
 
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,6 +12,7 @@ using transactions::Outcome;
 
 // The protocol's clock runs faster than the world's, so that its pauses of seconds fit into a run.
 constexpr std::int64_t protocol_speed = 50;
+constexpr std::int64_t hang_ns = 8'000'000'000;
 constexpr std::uint64_t outage_ns_max = 600'000'000;
 
 Outcome unless_fenced(bool is_accepted) { return {is_accepted ? "" : "fenced"}; }
@@ -23,7 +25,19 @@ MemoryTransactionClient::MemoryTransactionClient(Options options)
                  .host = options_.host,
                  .interval_ns = 10'000'000 * protocol_speed,
                  .transaction_bytes = 1'000,
-                 .wake_lane = [](LaneIndex) {}}) {}
+                 .confirmations = {hang_ns},
+                 .wake_lane = [](LaneIndex) {},
+                 .warn = [this](const std::string& text) { warn(text); }}) {}
+
+void MemoryTransactionClient::warn(const std::string& text) const {
+  options_.trace("warns: " + text);
+  const auto number_after = [&text](std::string_view option) {
+    return std::stol(text.substr(text.find(option) + option.size()));
+  };
+  if (text.find("--start-offset") == std::string::npos) return;
+  options_.kafka->advise_abort(static_cast<std::size_t>(number_after("--partition")),
+                               Offset{number_after("--start-offset")});
+}
 
 void MemoryTransactionClient::go_on(std::int64_t now_ns, Faults faults) {
   for (std::uint64_t left = 1 + options_.chance->below(6); left > 0; --left) {
@@ -98,21 +112,45 @@ void MemoryTransactionClient::plan(const transactions::ReadMarks& request) {
   options_.trace("reads marks of " + request.place.topic);
   std::vector<MemoryTransactions::MarkKey> keys;
   for (const engine::EmitStreamId& stream : request.streams) keys.push_back(key_of(request.place, stream));
-  calls_.emplace_back(
-      [kafka = options_.kafka, keys, early = std::exchange(marks_before_fence_, {})]() mutable {
-        Outcome outcome;
-        for (const MemoryTransactions::MarkKey& key : keys) {
-          const std::optional<std::uint64_t> mark = early ? (*early)[key] : kafka->read_mark(key);
-          if (!mark) return Outcome{"an open transaction holds a mark"};
-          outcome.marks.emplace_back(*mark);
-        }
-        return outcome;
-      });
+  std::vector<transactions::Search> searches;
+  if (options_.may_read_outputs) searches = request.searches;
+  calls_.emplace_back([kafka = options_.kafka, keys, searches, bug = options_.bug,
+                       early = std::exchange(marks_before_fence_, {})]() mutable {
+    Outcome outcome;
+    for (const MemoryTransactions::MarkKey& key : keys) {
+      const std::optional<std::uint64_t> mark = early ? (*early)[key] : kafka->read_mark(key);
+      if (!mark) return Outcome{"an open transaction holds a mark"};
+      outcome.marks.emplace_back(*mark);
+    }
+    transactions::search_emits(*kafka, searches, outcome).value();
+    for (auto& [shard, found] : outcome.found) {
+      if (bug == LaneBug::trusts_commits) found.aborted.clear();
+      if (bug == LaneBug::trusts_aborted_marks) found.readable_max = {};
+    }
+    return outcome;
+  });
+}
+
+void MemoryTransactionClient::plan(const transactions::ReadEnds& request) {
+  calls_.emplace_back([kafka = options_.kafka, request] {
+    Outcome outcome;
+    transactions::read_ends(*kafka, request, outcome).value();
+    return outcome;
+  });
 }
 
 // A broker refuses a whole produce request, which here has up to three emits.
 void MemoryTransactionClient::plan(const transactions::Transaction& request) {
   MemoryTransactions* kafka = options_.kafka;
+  if (request.floors->empty()) {
+    calls_.emplace_back([kafka] {
+      Outcome outcome{.has_begun = false};
+      transactions::read_ends(*kafka, {{MemoryTransactions::topic}}, outcome).value();
+      return outcome;
+    });
+    return;
+  }
+  const auto written = std::make_shared<transactions::OutputOffsets>();
   std::vector<shoal_header> headers;
   std::vector<transactions::Refusal> together;
   for (const transactions::Transaction::Part& part : request.parts) {
@@ -125,12 +163,12 @@ void MemoryTransactionClient::plan(const transactions::Transaction& request) {
         if ((request.is_probe && begins_record) || request.waits_before(at) || together.size() == 3)
           together.clear();
         together.push_back({part.stream, batch->sequences[at], emit.output, at});
-        calls_.emplace_back([kafka, producer = *producer_, together,
+        calls_.emplace_back([kafka, producer = *producer_, together, written,
                              record = sunk_record_of(emit.key, emit.value, emit.headers)] {
           if (kafka->refuses(record)) return Outcome{.failure = "refused", .refusals = together};
-          return unless_fenced(kafka->send(producer, record));
+          return unless_fenced(kafka->send(producer, record, *written));
         });
-        if (options_.bug == LaneBug::splits_turns && options_.chance->once_in(20)) plan_commit();
+        if (options_.bug == LaneBug::splits_turns && options_.chance->once_in(20)) plan_commit(written);
       }
     }
   }
@@ -140,12 +178,13 @@ void MemoryTransactionClient::plan(const transactions::Transaction& request) {
           return unless_fenced(kafka->add_mark(producer, key, mark.value));
         });
   }
-  plan_commit();
+  plan_commit(written);
 }
 
-void MemoryTransactionClient::plan_commit() {
-  calls_.emplace_back(
-      [kafka = options_.kafka, producer = *producer_] { return unless_fenced(kafka->commit(producer)); });
+void MemoryTransactionClient::plan_commit(std::shared_ptr<transactions::OutputOffsets> written) {
+  calls_.emplace_back([kafka = options_.kafka, producer = *producer_, written = std::move(written)] {
+    return kafka->commit(producer) ? Outcome{.written = *written} : Outcome{"fenced"};
+  });
 }
 
 MemoryTransactions::MarkKey MemoryTransactionClient::key_of(const transactions::MarkPlace& place,

@@ -25,6 +25,7 @@ class MemoryTransactionClient {
     std::string host;
     LaneBug bug;
     std::function<void(const std::string&)> trace;
+    bool may_read_outputs = true;
   };
   enum class Faults : std::uint8_t { on, off };
 
@@ -45,8 +46,10 @@ class MemoryTransactionClient {
   void plan(const transactions::InitProducer& request);
   void plan(const transactions::Fence& request);
   void plan(const transactions::ReadMarks& request);
+  void plan(const transactions::ReadEnds& request);
   void plan(const transactions::Transaction& request);
-  void plan_commit();
+  void plan_commit(std::shared_ptr<transactions::OutputOffsets> written);
+  void warn(const std::string& text) const;
   MemoryTransactions::MarkKey key_of(const transactions::MarkPlace& place,
                                      const engine::EmitStreamId& stream) const;
 
