@@ -97,28 +97,31 @@ class Homes(unittest.TestCase):
         self.assertIn("on a member with role bank", problem["detail"])
         a.wait_shards("account", {"a": 6})
 
+    @staticmethod
+    def statuses(host, kinds=("register", "account")):
+        return {host.ask(kind, "x", "look")[0] for kind in kinds}
+
+    def check_outage_of_role(self, a, tables):
+        b = self.member("b", ["bank"], tables)
+        a.wait_equal({200}, lambda: self.statuses(a), "b runs the types")
+        self.assertFalse(json.loads(a.get("/v1/entities/account")[1]).get("unanswered"))
+        self.assertEqual(0, b.stop())
+        a.wait(lambda: "b" not in a.members(), "b has left")
+        a.wait(lambda: "no member can run" in a.get("/v1/shards/account")[1], "the shards have no homes")
+        self.assertEqual({503}, {*self.statuses(a), a.get("/v1/entities/account/x")[0]})
+        self.assertEqual({404}, self.statuses(a, ["nothing"]))
+
     def test_a_type_is_unavailable_while_the_hosts_of_its_role_are_down(self):
-        of_type = {"types.register": {"shards": 6, "role": "bank"}}
-        of_module = {"modules": [{"path": DURABLE_MODULE, "role": "bank"}]}
-        paths = ("/v1/entities/{}", "/v1/entities/{}/x", "/v1/parked/{}")
+        role = {"shards": 6, "role": "bank"}
+        tables = {"types.register": role, "types.account": {**role, "durability": "events"}}
+        self.check_outage_of_role(self.member("a", ["web"], tables), tables)
 
-        def statuses(host, kind):
-            return {host.ask(kind, "x", "look")[0], *(host.get(path.format(kind))[0] for path in paths)}
-
-        for name, tables in (("type", of_type), ("module", of_module)):
-            with self.subTest(role_of=name):
-                journal = {"directory": str(self.journal / name), "lease": "100ms", "state_store": "memory"}
-                a = self.member("a", ["web"], {**tables, "journal": journal})
-                a.wait_equal({404}, lambda a=a: statuses(a, "nothing"), "a knows which types exist")
-                self.assertEqual({503}, statuses(a, "register"))
-                b = self.member("b", ["bank"], {**tables, "journal": journal})
-                a.wait(lambda a=a: a.ask("register", "x", "look")[0] == 200, "b runs the type")
-                self.assertFalse(json.loads(a.get("/v1/entities/register")[1]).get("unanswered"))
-                self.assertEqual(0, b.stop())
-                a.wait(lambda a=a: "b" not in a.members(), "b has left")
-                a.wait_equal({503}, lambda a=a: statuses(a, "register"), "the type is unavailable")
-                self.assertEqual({404}, statuses(a, "nothing"))
-                self.assertEqual(0, a.stop())
+    def test_a_type_is_unavailable_while_the_hosts_of_its_modules_role_are_down(self):
+        tables = {"modules": [{"path": DURABLE_MODULE, "role": "bank"}]}
+        a = self.member("a", ["web"], tables)
+        a.wait_equal({404}, lambda: self.statuses(a, ["nothing"]), "a knows which types exist")
+        self.assertEqual({503}, {*self.statuses(a), a.get("/v1/entities/account")[0]})
+        self.check_outage_of_role(a, tables)
 
     def test_the_others_stay_ready_while_shards_without_a_log_wait_for_a_dead_host(self):
         a, b, c = self.three()
