@@ -119,7 +119,9 @@ void Client::warn_of_clear_text() const {
 }
 
 Frame Client::in_format(Frame text, const std::string& json) const {
-  return format == Format::json ? Frame{json + "\n", text.exit_code} : std::move(text);
+  if (format == Format::json) return {escaped_lines(json) + "\n", text.exit_code};
+  text.page = escaped_lines(text.page);
+  return text;
 }
 
 }  // namespace shoal::command

@@ -11,6 +11,7 @@
 #include "host/command/open_journal.hpp"
 #include "host/command/output/json_line.hpp"
 #include "host/command/output/report.hpp"
+#include "host/command/output/terminal_text.hpp"
 #include "host/features/inspection/journal_text.hpp"
 #include "journal/entity_records.hpp"
 #include "journal/writer.hpp"
@@ -94,7 +95,8 @@ Result<Next> read_directory(const HistoryOptions& request, const Process& proces
     for (const std::string& bytes : found.records) {
       const auto record = decoder.decode(bytes);
       SHOAL_ASSERT(record.has_value());  // the record was decoded successfully before
-      std::cout << control::line_of(control::json_of_history(*record.value(), request.id, {})) << '\n';
+      std::cout << escaped(control::line_of(control::json_of_history(*record.value(), request.id, {})))
+                << '\n';
     }
     printed += found.records.size();
     if (found.next) return Next(found.next->value);

@@ -18,6 +18,7 @@
 #include "host/command/long_task.hpp"
 #include "host/command/output/edit_text.hpp"
 #include "host/command/output/report.hpp"
+#include "host/command/output/terminal_text.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/process/exit_code.hpp"
 #include "shoal/detail/byte_order_mark.hpp"
@@ -194,7 +195,7 @@ class EntityImport {
     const std::string subject = fmt::format("line {}{}{}", line, id.empty() ? "" : ", id ", shown_id);
     if (client_.format == Format::json) {
       std::cout << fmt::format(R"({{"line":{},"id":"{}",{})", line, shown_id,
-                               management::write_json(management::value_of(outcome)).substr(1))
+                               escaped(management::write_json(management::value_of(outcome)).substr(1)))
                 << '\n';
     } else if (is_example) {
       std::cout << subject << ": would be "

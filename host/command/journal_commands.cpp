@@ -8,6 +8,7 @@
 #include "host/command/journal_json.hpp"
 #include "host/command/open_journal.hpp"
 #include "host/command/output/report.hpp"
+#include "host/command/output/terminal_text.hpp"
 #include "host/features/inspection/journal_text.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/storage/journal_memory.hpp"
@@ -34,7 +35,7 @@ struct JournalOptions {
   std::filesystem::path data_directory;  // empty: the one that contains the journal
 };
 
-void print(const Json& object) { std::cout << control::line_of(object) << '\n'; }
+void print(const Json& object) { std::cout << escaped(control::line_of(object)) << '\n'; }
 
 bool is_wanted(const JournalOptions& request, const ShardName& name) {
   if (!request.type.empty() && request.type != name.type) return false;

@@ -14,6 +14,7 @@
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/terminal.hpp"
+#include "host/command/output/terminal_text.hpp"
 
 namespace shoal::command {
 
@@ -26,7 +27,8 @@ int show_pages(const Client& client, const management::Endpoint<Query, Page>& en
   const auto print = [&](const Page& page) {
     for (const Item& item : page.*items) {
       const bool is_json = client.format == Format::json;
-      std::cout << (is_json ? management::write_json(management::value_of(item)) : to_line(item)) << '\n';
+      std::cout << escaped_lines(is_json ? management::write_json(management::value_of(item)) : to_line(item))
+                << '\n';
     }
     std::cout << std::flush;
     if (page.missed > 0) report(fmt::format("{} more are no longer retained", page.missed));

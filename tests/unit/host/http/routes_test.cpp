@@ -116,9 +116,10 @@ TEST_F(RoutesTest, ListSaysWhenThereIsMore) {
 TEST_F(RoutesTest, ListRefusesBadLimits) {
   for (const char* query :
        {"limit=0", "limit=10001", "limit=-1", "limit=", "limit", "limit=1x", "limit=1&limit=2",
-        "limit=99999999999999999999999", "limt=5", "limit=+1", "limit=%31"}) {
+        "limit=99999999999999999999999", "limt=5", "limit=+1", "limit=%30"}) {
     expect_problem(get(std::string("/v1/entities/aircraft?") + query), 400, "invalid_argument");
   }
+  EXPECT_EQ(get("/v1/entities/aircraft?limit=%31").status, 200U);
 }
 
 TEST_F(RoutesTest, DescribesAnEntity) {
