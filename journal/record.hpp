@@ -53,7 +53,8 @@ struct Event {
 // partition, which continues at `finished_below`.
 inline constexpr std::int64_t seek_offset = -2;
 // A SourcePosition with this offset identifies no record. Its `timestamp_ms` is the partition's watermark at
-// the offset `finished_below`.
+// the offset `finished_below - crc`. A recovery reads the finished records from there on again for their
+// times.
 inline constexpr std::int64_t watermark_offset = -3;
 // Likewise, but `timestamp_ms` is the newest Kafka timestamp so far.
 inline constexpr std::int64_t timestamp_offset = -4;

@@ -290,12 +290,11 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   const auto last = has_last ? std::optional(position->last) : std::nullopt;
   if (partition.can_resume()) return reader.resume_after_revoke(partition, last);
   const Offset from =
-      position == nullptr ? partition.plan().start : std::max(position->low, partition.floor());
+      position == nullptr ? partition.plan().start : std::max(position->start(), partition.floor());
   const std::int64_t reset = partition.counters().reset_offset.exchange(unknown_offset);
   if (reset != unknown_offset && position != nullptr && reset != from.value)
     partition.counters().ignored_offset = reset;
-  partition.set_replayed_up_to(
-      position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1});
+  partition.set_replayed_up_to(position == nullptr ? from : std::max(from, position->end()));
   const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin()].partition == &partition;
   if (is_known && !has_last && partition.position() == from && partition.ledger().window() == 0)
     return partition.restore_time(reader.plan());

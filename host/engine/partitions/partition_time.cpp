@@ -25,7 +25,7 @@ PartitionTime::PartitionTime(const SourcePlan& source, std::shared_ptr<Partition
 
 void PartitionTime::observe(shoal_record& record, const Now& now) {
   stamp_record(record, rules_);
-  watermark_->rewind(Offset{record.offset});
+  watermark_->observe(Offset{record.offset});
   if (rules_.kind == config::RecordTime::message) watermark_->note_timestamp(record.timestamp_ms);
   if (record.timing != SHOAL_TIMING_TIMED) return;
   if (record.event_time_ms <= now.wall_ms + future_after_ms) {

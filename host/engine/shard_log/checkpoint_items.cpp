@@ -28,10 +28,11 @@ void add_progress(const SourcePositions::Position& position, std::span<const jou
   } while (!rest.empty());
   if (position.newest_ms >= 0)
     sources.push_back({{last.source, last.partition, journal::timestamp_offset, 0, position.newest_ms}, {}});
-  if (position.watermark_ms >= 0) {
-    sources.push_back(
-        {{last.source, last.partition, journal::watermark_offset, last.finished_below, position.watermark_ms},
-         {}});
+  if (position.has_watermark()) {
+    const auto unobserved = static_cast<std::uint32_t>(position.low.value - position.start().value);
+    sources.push_back({{last.source, last.partition, journal::watermark_offset, last.finished_below,
+                        position.watermark_ms, unobserved},
+                       {}});
   }
 }
 

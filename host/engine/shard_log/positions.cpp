@@ -54,13 +54,15 @@ std::shared_ptr<PartitionWatermark> Positions::watermark_of(std::uint32_t source
   if (watermark) return watermark;
   const SourcePositions::Position* logged = find(source, partition);
   watermark = std::make_shared<PartitionWatermark>(Offset{0}, logged_watermark_ms(logged));
-  if (logged != nullptr) watermark->note_timestamp(std::max(logged->newest_ms, logged->last.timestamp_ms));
+  if (logged == nullptr) return watermark;
+  watermark->note_timestamp(std::max(logged->newest_ms, logged->last.timestamp_ms));
+  watermark->expect_replay(logged->start(), logged->end());
   return watermark;
 }
 
 void Positions::forget_watermarks() {
   for (const SourcePositions::Position& position : logged_.all()) {
-    if (position.watermark_ms >= 0) watermark_of(position.source, position.partition);
+    if (position.has_watermark()) watermark_of(position.source, position.partition);
   }
   for (const auto& [key, watermark] : watermarks_) watermark->restart(watermark->finished_below(), -1);
 }
@@ -70,7 +72,8 @@ bool Positions::has_unlogged_watermark() const {
     const auto& [key, watermark] = entry;
     const SourcePositions::Position* logged = find(key.first, key.second);
     const Offset low = std::max(watermark->finished_below(), logged == nullptr ? Offset{0} : logged->low);
-    return watermark->at_ms(low) != logged_watermark_ms(logged);
+    return watermark->at_ms(low) != logged_watermark_ms(logged) ||
+           (logged != nullptr && logged->unobserved != watermark->unobserved_below(low));
   });
 }
 
@@ -93,7 +96,10 @@ void Positions::stage_watermarks() {
     const auto [source, partition] = key;
     const SourcePositions::Position* logged = find(source, partition);
     if (logged != nullptr && watermark->timestamp_ms() >= 0) stage_newest(*logged, watermark->timestamp_ms());
-    if (watermark->newest_ms() == logged_watermark_ms(logged)) continue;
+    // The record that fills a gap may finish before the finished ones behind it have been read again.
+    const bool is_replaying =
+        logged != nullptr && (logged->unobserved || watermark->unobserved_below(logged->end()));
+    if (!is_replaying && watermark->newest_ms() == logged_watermark_ms(logged)) continue;
     Offset low = watermark->finished_below();
     runs_.clear();
     for (const journal::SourcePosition& run : staged_) {
@@ -102,8 +108,10 @@ void Positions::stage_watermarks() {
       runs_.push_back({run.offset - run.before, run.offset + 1});
     }
     low = first_uncovered(low, logged, runs_);
+    const Offset start = watermark->unobserved_below(low).value_or(low);
     staged_.insert(staged_.begin(),
-                   {source, partition.value, journal::watermark_offset, low.value, watermark->at_ms(low)});
+                   {source, partition.value, journal::watermark_offset, low.value, watermark->at_ms(start),
+                    static_cast<std::uint32_t>(low.value - start.value)});
   }
 }
 
@@ -153,8 +161,12 @@ void Positions::appended() {
 void Positions::add_logged(const journal::SourcePosition& position) {
   const Partition partition{position.partition};
   const Offset low{position.finished_below};
-  if (position.offset == journal::watermark_offset)
-    return logged_.set_watermark(position.source, partition, low, position.timestamp_ms);
+  if (position.offset == journal::watermark_offset) {
+    logged_.finished_below(position.source, partition, low, {});
+    const auto unobserved =
+        position.crc == 0 ? std::nullopt : std::optional(Offset{low.value - position.crc});
+    return logged_.set_watermark(position.source, partition, position.timestamp_ms, unobserved);
+  }
   if (position.offset == journal::timestamp_offset)
     return logged_.set_newest(position.source, partition, position.timestamp_ms);
   if (position.offset == journal::seek_offset) {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "shoal/base/ids.hpp"
@@ -26,6 +27,19 @@ class PartitionWatermark {
   std::int64_t timestamp_ms() const { return timestamp_ms_; }
   void note_timestamp(std::int64_t timestamp_ms) { timestamp_ms_ = std::max(timestamp_ms_, timestamp_ms); }
 
+  // After a recovery, the records from `first` up to `end` are read again, although some have finished.
+  void expect_replay(Offset first, Offset end) { replay_ = {first, end}; }
+  // The first record of the replay that has not been observed, if it is below `low`.
+  std::optional<Offset> unobserved_below(Offset low) const {
+    const Offset first = std::max(replay_.first, finished_below_);
+    return first < std::min(low, replay_.end) ? std::optional(first) : std::nullopt;
+  }
+  // Call it before the record raises the watermark.
+  void observe(Offset offset) {
+    rewind(offset);
+    replay_.first = Offset{offset.value + 1};
+  }
+
   // Undoes the records from `offset` on, if there are any, because they are consumed again.
   void rewind(Offset offset) {
     while (steps_.back().from > offset && steps_.size() > 1) steps_.pop_back();
@@ -42,6 +56,7 @@ class PartitionWatermark {
   void restart(Offset start, std::int64_t watermark_ms) {
     steps_.assign(1, {start, watermark_ms});
     finished_below_ = start;
+    replay_ = {};
   }
 
  private:
@@ -50,12 +65,18 @@ class PartitionWatermark {
     std::int64_t watermark_ms;
   };
 
+  struct Replay {
+    Offset first{0};
+    Offset end{0};
+  };
+
   std::vector<Step>::const_iterator step_at(Offset offset) const {
     return std::ranges::upper_bound(steps_.begin() + 1, steps_.end(), offset, {}, &Step::from) - 1;
   }
 
   std::vector<Step> steps_;  // in ascending order, and never empty
   Offset finished_below_;
+  Replay replay_;
   std::int64_t timestamp_ms_ = -1;
 };
 

@@ -11,7 +11,10 @@ namespace shoal::engine {
 namespace {
 
 void raise_low(SourcePositions::Position& position, Offset low) {
-  position.low = std::max(position.low, low);
+  if (low > position.low) {
+    position.low = low;
+    position.unobserved.reset();  // a log record repeats it first, with its new `low`
+  }
   while (!position.above.empty() && position.above.front() <= position.low) {
     if (position.above.front() == position.low) ++position.low.value;
     position.above.pop_front();

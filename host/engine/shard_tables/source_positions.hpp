@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <vector>
 
 #include "shoal/abi/entity.h"
@@ -41,9 +42,15 @@ class SourcePositions {
     Offset low{0};                   // every offset below this value has finished
     std::deque<Offset> above;        // the higher offsets that the log covers, in ascending order
     RecordMark last;                 // the fingerprint of the highest offset that the log covers
-    std::int64_t watermark_ms = -1;  // the partition's watermark at `low`, if it has one
+    std::int64_t watermark_ms = -1;  // the partition's watermark at `start()`, if it has one
     std::int64_t newest_ms = -1;  // the newest Kafka timestamp, if the log has noted that it is not `last`'s
+    std::optional<Offset> unobserved{};  // the first finished record that the watermark does not reflect
 
+    bool has_watermark() const { return watermark_ms >= 0 || unobserved; }
+    // Where a recovery continues.
+    Offset start() const { return std::min(low, unobserved.value_or(low)); }
+    // The offset after the highest one that the log covers.
+    Offset end() const { return above.empty() ? low : Offset{above.back().value + 1}; }
     // Whether the log covers that offset.
     bool holds(Offset offset) const {
       return offset < low || (!above.empty() && std::binary_search(above.begin(), above.end(), offset));
@@ -63,9 +70,11 @@ class SourcePositions {
     Position& position = at(source, partition);
     position = {source, partition, low, {}, {}, position.watermark_ms};
   }
-  void set_watermark(std::uint32_t source, Partition partition, Offset low, std::int64_t watermark_ms) {
-    finished_below(source, partition, low, {});
-    at(source, partition).watermark_ms = watermark_ms;
+  void set_watermark(std::uint32_t source, Partition partition, std::int64_t watermark_ms,
+                     std::optional<Offset> unobserved) {
+    Position& position = at(source, partition);
+    position.watermark_ms = watermark_ms;
+    position.unobserved = unobserved;
   }
   void set_newest(std::uint32_t source, Partition partition, std::int64_t timestamp_ms) {
     at(source, partition).newest_ms = timestamp_ms;

@@ -50,8 +50,13 @@ TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {
 
 // In such runs, alignment can pause the record that would unstash the input that holds the watermark.
 TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
-  for (const std::uint64_t seed : {66U, 76U, 188U, 202U, 280U})
+  for (const std::uint64_t seed : {66U, 76U, 168U, 188U, 202U, 280U})
     EXPECT_THAT(expect_no_violation({seed}).situations, testing::IsSupersetOf({"stash", "full memory"}));
+}
+
+// In such runs, a shard moves while it reads finished records again.
+TEST(TimeWorld, AWatermarkSurvivesTwoRecoveriesInARow) {
+  for (const std::uint64_t seed : {168U, 267U}) expect_no_violation({seed});
 }
 
 TEST(TimeWorld, ASeedDeterminesItsRun) { EXPECT_EQ(run_time_world({}), run_time_world({})); }
