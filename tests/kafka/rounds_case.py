@@ -42,8 +42,8 @@ class RoundsCase(HostCase):
         topics.create(self.bootstrap, {f"{self.topic}.other": partitions})
         return f"{self.topic}.other"
 
-    def start(self):
-        self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2))
+    def start(self, **node):
+        self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2, **node))
         return self.host.start_ready()
 
     def start_cluster(self, **node):

@@ -132,14 +132,14 @@ void ForwardMerge::await(const MergedPartition& partition) {
     if (shard_->tells().arrivals().next_from(sent->sender, partition.shard) < sent->end)
       until_ms = admits_none;
   }
-  (frontier->has_failed ? topics_[partition.topic].all : scope_of(partition)).lower({until_ms, &partition});
+  (frontier->is_held ? topics_[partition.topic].all : scope_of(partition)).lower({until_ms, &partition});
 }
 
 void ForwardMerge::await_own(const MergedPartition& partition) {
   // A shard opens before its partitions do.
   if (partition.own == nullptr) return scope_of(partition).lower({admits_none, &partition});
   const LanePartition& own = *partition.own;
-  Limit& scope = LaneFrontiers::has_failed(partition) ? topics_[partition.topic].all : scope_of(partition);
+  Limit& scope = LaneFrontiers::is_held(partition) ? topics_[partition.topic].all : scope_of(partition);
   if (const TellWindows::Window* window = own.own_window();
       window != nullptr && !own.is_replaying() &&
       shard_->tells().arrivals().next_from(window->source, shard_->id()) < window->next())

@@ -147,11 +147,16 @@ std::string ForwardRun::describe_wait(const Shard& shard, const Queue& queue) co
   const Frontier* frontier = awaited->report.frontier.get();
   const bool is_silent =
       frontier == nullptr || ctx_.steady_ns() - awaited->report.received_ns > frontier_lifetime_ns;
+  std::string_view cause;
+  if (awaited->own == nullptr) {
+    if (is_silent) cause = "; that shard is down or cannot be reached";
+  } else if (frontiers_.unread_of(*awaited).has_unreadable) {
+    cause = "; a producer's open transaction withholds them";
+  }
   return fmt::format(
       "type {} shard {} has waited {} s for the older records of {}/{}, which shard {} reads{}",
       shard.type().name, shard.id().value, std::chrono::duration_cast<std::chrono::seconds>(waited).count(),
-      awaited->plan->topic, awaited->plan->partition.value, awaited->shard.value,
-      is_silent && awaited->own == nullptr ? "; that shard is down or cannot be reached" : "");
+      awaited->plan->topic, awaited->plan->partition.value, awaited->shard.value, cause);
 }
 
 }  // namespace shoal::engine

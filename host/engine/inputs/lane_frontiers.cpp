@@ -142,7 +142,7 @@ Unread LaneFrontiers::unread_of(const MergedPartition& partition) const {
 
 // A single stopped partition is waited for. It holds up its whole topic, which the others would then
 // overtake.
-bool LaneFrontiers::has_failed(const MergedPartition& partition) {
+bool LaneFrontiers::is_held(const MergedPartition& partition) {
   return partition.reader->plan().is_held && !partition.source->is_starting;
 }
 
@@ -162,7 +162,7 @@ void LaneFrontiers::find_backlog(const MergedPartition& partition, std::int64_t 
   const bool is_at_end = own.shard().is_open() && unread_of(partition).is_at_end;
   if (is_at_end) order.caught_up_ns = now_ns_;
   const bool is_live = order.caught_up_ns && now_ns_ - *order.caught_up_ns <= grace_ns &&
-                       !partition.is_paused && !has_failed(partition);
+                       !partition.is_paused && !is_held(partition);
   // The next reader of a partition that leaves will find a backlog.
   order.has_backlog = own.is_leaving() || (!is_at_end && (order.has_backlog || !is_live));
   order.reads_ahead = order.has_backlog && order.oversized != own.position();
@@ -179,7 +179,7 @@ void LaneFrontiers::add_frontier(const MergedPartition& partition, bool repeats)
   Frontier frontier{.type = own.shard().type_number(),
                     .source_number = own.source_number(),
                     .partition = own.plan().partition,
-                    .has_failed = has_failed(partition),
+                    .is_held = is_held(partition),
                     .until_ms = admits_all,
                     .silent_until_ms = order.unread_until_ms,
                     .position = own.position(),

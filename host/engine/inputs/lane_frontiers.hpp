@@ -66,7 +66,7 @@ class LaneFrontiers {
   const std::map<TypeNumber, TypeFrontiers>& types() const { return types_; }
   // These two functions require that this lane reads the partition.
   Unread unread_of(const MergedPartition& partition) const;
-  static bool has_failed(const MergedPartition& partition);
+  static bool is_held(const MergedPartition& partition);
   // Returns the limit that the frontier of another shard's partition sets now. Requires: it has one.
   std::int64_t reported_until_ms(const MergedPartition& partition) const;
 

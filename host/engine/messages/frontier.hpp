@@ -36,7 +36,7 @@ struct Frontier {
   TypeNumber type{};
   std::uint32_t source_number = 0;  // see LanePartition
   Partition partition{};
-  bool has_failed = false;              // it needs an operator, so only the records of its topic wait for it
+  bool is_held = false;  // its source needs an operator, so only the records of its topic wait for it
   std::int64_t until_ms = admits_none;  // records may run up to this timestamp
   // If the reader falls silent, this limit replaces the other as soon as Kafka has records from `position`
   // on.

@@ -16,7 +16,8 @@ using Joining = LanePartition::Join;
 // partitions. A stashed record may be waiting for a newer record of another topic.
 bool is_worth_awaiting(const JoinInput& input, Blockers blocked) {
   const LanePartition& partition = *input.partition;
-  if (input.is_untimed || blocked.has_any({Blocker::source_paused, Blocker::partition_failed})) return false;
+  if (partition.order().unread_until_ms == admits_all) return false;  // its last record had no timestamp
+  if (blocked.has_any({Blocker::source_paused, Blocker::partition_failed})) return false;
   if (partition.counters().reading == Reading::elsewhere) return false;  // another program reads it
   return !partition_limits.has(blocked.first()) || !partition.has_stashed();
 }
@@ -101,11 +102,10 @@ ShardJoins::Batch ShardJoins::consume(Join& join, std::size_t count) {
   auto place = places_.begin();
   for (std::size_t i = 0; i < join.inputs.size(); ++i) {
     if (previews_[i].taken == 0) continue;
-    JoinInput& input = join.inputs[i];
+    const JoinInput& input = join.inputs[i];
     const auto batch = input.reader->take_from(*input.partition, previews_[i].taken);
     SHOAL_ASSERT(batch && batch->records.size() == previews_[i].taken);
     for (const shoal_record& record : batch->records) records_[*place++] = record;
-    input.is_untimed = batch->records.back().timestamp_ms < 0;
     input.partition->set_join(Joining::joined);
   }
   inputs_ = join.inputs;

@@ -19,7 +19,6 @@ namespace shoal::engine {
 struct JoinInput {
   SourceReader* reader = nullptr;
   LanePartition* partition = nullptr;
-  bool is_untimed = false;  // its last record had no timestamp
 };
 
 class ShardJoins {

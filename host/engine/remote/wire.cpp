@@ -250,7 +250,7 @@ void SectionWriter::add(const Frontier& frontier) {
   fields.put(frontier.type.value);
   fields.put(frontier.source_number);
   fields.put(static_cast<std::uint32_t>(frontier.partition.value));
-  fields.put(frontier.has_failed ? 1U : 0U);
+  fields.put(frontier.is_held ? 1U : 0U);
   for (const std::int64_t number :
        {frontier.until_ms, frontier.silent_until_ms, frontier.position.value, frontier.gated_ms})
     journal::put_signed(fields, number);
