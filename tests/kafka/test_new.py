@@ -313,6 +313,8 @@ class JsonInPython(InPython, Json):
         output = self.new("import")
         self.assertIn("omitted fields: 3; the comments in messages.py", output)
         states = {key: state["last"] for key, state in self.run_project(output, 2).items()}
+        value |= {"local": "2013-01-31T05:40:00Z", "loose": "2013-01-31T05:40:00+01:00"}
+        value |= {"until": "9999-12-31T23:59:59.999999Z"}
         self.assertEqual({"-5": value, "7": dict.fromkeys(value)}, states)
 
     def test_the_first_id_field_that_is_set(self):

@@ -131,7 +131,6 @@ MessageStructs::Type MessageStructs::type_of(const std::string& field, const Sha
 
 MessageStructs::Type MessageStructs::plain_type_of(const std::string& field, const Shape& shape,
                                                    Position position) {
-  const bool parses_times = !language_.is_python() || shape.has_strict_times();
   switch (const Shape::Kind kind = shape.kind()) {
     case Shape::Kind::boolean:
       return Type{kind, "bool", "true"};
@@ -144,9 +143,9 @@ MessageStructs::Type MessageStructs::plain_type_of(const std::string& field, con
     case Shape::Kind::text:
       return Type{kind, language_.text, cpp_literal(example_id)};
     case Shape::Kind::date:
-      return Type{kind, parses_times ? language_.date : language_.text, R"("2013-01-31")"};
+      return Type{kind, language_.date, R"("2013-01-31")"};
     case Shape::Kind::time:
-      return Type{kind, parses_times ? language_.time : language_.text, R"("2013-01-31T05:40:00Z")"};
+      return Type{kind, language_.time, R"("2013-01-31T05:40:00Z")"};
     case Shape::Kind::array:
       return container_type_of(field, shape);
     case Shape::Kind::object:

@@ -34,23 +34,10 @@ const OrderedJson* referenced_schema(const OrderedJson& reference, const Ordered
 }
 
 Shape::Kind kind_of_text(const std::string& text) {
-  if (!detail::IsoTimeParser::parse(text)) return Shape::Kind::text;
+  // Python has only the years 1 to 9999.
+  if (!detail::IsoTimeParser::parse(text) || text.starts_with("0000") || !detail::is_digit(text.front()))
+    return Shape::Kind::text;
   return text.find(':') == std::string::npos ? Shape::Kind::date : Shape::Kind::time;
-}
-
-// Requires: the text is a date or a time.
-bool is_strict_time(std::string_view text) {
-  // More than six decimals are rounded, which could leave the year 9999.
-  if (text.starts_with("0000") ||
-      (text.starts_with("9999") && text.find(".999999") != std::string_view::npos))
-    return false;
-  const std::size_t colon = text.find(':');
-  if (colon == std::string_view::npos) return true;
-  const std::string_view after_minutes = text.substr(colon + 3);
-  const std::size_t zone = after_minutes.find_first_of("+-");
-  return after_minutes.starts_with(':') && !after_minutes.starts_with(":60") &&
-         after_minutes.find(',') == std::string_view::npos &&
-         (zone == std::string_view::npos || after_minutes.rfind(':') > zone);
 }
 
 }  // namespace
@@ -72,7 +59,6 @@ void Shape::add_value(const OrderedJson& value) {
     const Kind kind = is_non_finite && kinds_.contains(Kind::real) ? Kind::real : kind_of_text(*text);
     kinds_.insert(kind);
     if (kind == Kind::real) may_be_non_finite_ = true;
-    if ((kind == Kind::date || kind == Kind::time) && !is_strict_time(*text)) has_loose_time_ = true;
   } else {
     kinds_.insert(value.is_array() ? Kind::array : Kind::object);
     values_.push_back(&value);

@@ -43,8 +43,6 @@ class Shape {
   bool is_optional() const { return is_optional_; }
   // Whether a real may be one of the strings "NaN", "Infinity" and "-Infinity".
   bool may_be_non_finite() const { return may_be_non_finite_; }
-  // Whether the dates or times all have one form of RFC 3339, within the range of Python's datetime.
-  bool has_strict_times() const { return !has_loose_time_ && kinds_.size() == 1; }
   // The name that a schema gives to the object; may be empty.
   std::string title() const;
 
@@ -73,7 +71,6 @@ class Shape {
   bool is_optional_ = false;
   bool has_negative_ = false;
   bool may_be_non_finite_ = false;
-  bool has_loose_time_ = false;
   // Only those of arrays and objects.
   std::vector<const OrderedJson*> values_;
   std::vector<Schema> schemas_;

@@ -82,10 +82,9 @@ TEST(ProjectText, ATimeThatPythonCannotParseIsAString) {
   const auto beside_a_time = [](const std::string& text) {
     return field_of(R"("2013-01-31T05:40:00Z")", '"' + text + '"', python_language);
   };
-  EXPECT_THAT(beside_a_time("2013-01-31 05:40:00.5-01:00"), HasSubstr("f: datetime.datetime |"));
-  for (const char* text :
-       {"2013-01-31", "2013-01-31T05:40+01:00", "2013-01-31T05:40:00+01", "2016-12-31T23:59:60Z",
-        "2013-01-31T05:40:00,5", "0000-01-01T00:00:00Z", "9999-12-31T23:59:59.9999999Z"})
+  for (const char* text : {"2013-01-31", "2013-01-31 05:40:00.5-01:00", "2013-01-31T05:40+01"})
+    EXPECT_THAT(beside_a_time(text), HasSubstr("f: datetime.datetime |")) << text;
+  for (const char* text : {"0000-01-01T00:00:00Z", "+10000-01-01T00:00:00Z"})
     EXPECT_THAT(beside_a_time(text), HasSubstr("f: str |")) << text;
 }
 
