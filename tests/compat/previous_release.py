@@ -21,6 +21,7 @@ TREE = SOURCE / "build" / "release"
 PROGRAM = TREE / "shoal"
 MODULES = [TREE / "test-modules/durable.so", TREE / "test-modules/bank.so", TREE / "modules/compat_meter.so"]
 SHELF = TREE / "modules/compat_shelf.so"
+ROUNDS = TREE / "modules/rounds.so"
 BRIDGE = TREE / "python/shoal/_bridge.abi3.so"
 LAUNCHER = TREE / "launcher"  # runs the program with the release's Python package
 OPTIONS = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-O0", "-DSHOAL_TESTS=ON"]
@@ -50,7 +51,7 @@ def build():
         if LAUNCHER.exists():
             return
         environment = share_librdkafka()
-        targets = [file.relative_to(TREE) for file in (PROGRAM, BRIDGE, SHELF, *MODULES)]
+        targets = [file.relative_to(TREE) for file in (PROGRAM, BRIDGE, SHELF, ROUNDS, *MODULES)]
         ninja = ["ninja", "-C", TREE, f"-j{len(os.sched_getaffinity(0))}", *targets]
         for command in (["cmake", "--preset", "release", *OPTIONS], ninja):
             subprocess.run(command, cwd=SOURCE, env=environment, check=True)

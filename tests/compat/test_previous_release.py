@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 import threading
 import unittest
+from unittest import mock
 
 import previous_release
 from upgrade_case import UpgradeCase  # puts the following on the path
@@ -23,6 +24,7 @@ import traffic
 from broker import Broker, free_ports
 from callers import Callers
 from cluster_hosts import shoal_host
+from rounds_case import KEYS, RoundsCase
 from samples import SampleHost, environment
 
 OLD, NEW = str(previous_release.LAUNCHER), shoal_host.SHOAL
@@ -196,6 +198,46 @@ class FromPreviousRelease(UpgradeCase):
 
     def test_with_the_kafka_log(self):
         self.upgrade({"journal": {"log": "kafka"}})
+
+
+class WithForwardedRecords(RoundsCase, UpgradeCase):
+    new_version = NEW_VERSION
+
+    def test_pending_records_keep_their_order_through_an_upgrade(self):
+        self.enterContext(mock.patch.dict(os.environ, SHOAL_ROUNDS_MODULE=str(previous_release.ROUNDS)))
+        self.prepare(3, shards=2)
+        with mock.patch.object(shoal_host, "SHOAL", OLD):
+            hosts = self.start_cluster()
+
+        def close(closed):
+            for key in KEYS:
+                self.host.wait(
+                    lambda: self.host.ask("tally", key, "close", {"closed": closed})[0] == 200, key
+                )
+
+        def wait_pending(count):
+            def pending():
+                return sum(host.source()["forwards_pending"] for host in hosts)
+
+            self.host.wait(lambda: pending() > count, f"more than {count} forwarded records are pending")
+            return pending()
+
+        close(True)
+        self.send(3)
+        wait_pending(0)
+        for host in hosts:
+            self.assertEqual(0, host.stop())
+            host.program = NEW
+            self.wait_ready(host.start())
+            self.send()
+        before = wait_pending(0)
+        self.assertEqual(previous_release.VERSION, self.host.cluster()["cluster_version"])
+        self.raise_version(self.host)
+        self.send(10)
+        wait_pending(before)
+        close(False)
+        self.send(3)
+        self.expect()
 
 
 class AtAnOlderVersion(unittest.TestCase):
