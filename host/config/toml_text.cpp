@@ -37,6 +37,7 @@ static_assert(TOML_MAX_NESTED_VALUES > toml_depth_max);
 
 // A value takes at least two bytes of text, so no application's file has more.
 constexpr std::size_t toml_values_max = 128 * 1024;
+constexpr std::size_t toml_containers_max = 32 * 1024;  // each takes more memory than a scalar
 // Each key is later spelled out with the keys of the tables around it.
 constexpr std::size_t full_keys_bytes_max = 16 * 1024 * 1024;
 
@@ -101,6 +102,8 @@ class TreeBudget {
     if (depth > toml_depth_max) return nested_too_deeply(origin());
     if (++value_count_ > toml_values_max)
       return too_large(origin(), fmt::format("there are more than {} values", toml_values_max));
+    if (!node.is_value() && ++container_count_ > toml_containers_max)
+      return too_large(origin(), fmt::format("there are more than {} tables and lists", toml_containers_max));
     if (full_keys_bytes_ > full_keys_bytes_max)
       return too_large(origin(), "the keys, each with the names of its tables, exceed 16 MiB in total");
     if (const auto* array = node.as_array()) {
@@ -118,6 +121,7 @@ class TreeBudget {
  private:
   const std::string& name_;
   std::size_t value_count_ = 0;
+  std::size_t container_count_ = 0;
   std::size_t full_keys_bytes_ = 0;
 };
 

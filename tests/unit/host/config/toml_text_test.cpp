@@ -69,6 +69,8 @@ TEST(ReadToml, BoundsWhatATextExpandsTo) {
     EXPECT_THAT(toml_refusal("a = [" + repeated_text("0,", count) + "]"),
                 testing::ContainsRegex("^a.toml:1:[0-9]+: there are more than 131072 values"));
   }
+  EXPECT_THAT(toml_refusal("a = [" + repeated_text("[], {}, ", 17'000) + "]"),
+              testing::HasSubstr("there are more than 32768 tables and lists"));
   std::string long_names = "[" + std::string(100'000, 'p') + "]\n";
   for (int number = 0; number < 200; ++number) long_names += "k" + std::to_string(number) + " = 0\n";
   EXPECT_THAT(toml_refusal(long_names), testing::HasSubstr("exceed 16 MiB in total"));
