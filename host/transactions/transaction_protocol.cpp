@@ -21,10 +21,9 @@ constexpr engine::Backoff producer_pauses{100, 2'000};
 // A single failure is routine: it happens whenever the next home of one of the shards fences this host.
 constexpr std::uint32_t producer_failures_tolerated = 1;
 constexpr std::size_t fenced_ids_max = 16;
-// A search reads all records since the floors. An idle shard seldom needs one, so it logs floors less often.
 constexpr std::int64_t floors_pause_ns = 1'000 * ns_per_ms;
-constexpr std::int64_t floors_lag_max = 10'000;
-constexpr std::int64_t idle_floors_lag_max = 500'000;
+// An idle shard seldom needs a search, so its floors may lag by this multiple.
+constexpr std::int64_t idle_floors_factor = 50;
 
 engine::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome) {
   if (outcome.refusals.size() > 1 || (outcome.has_begun && !request.is_probe)) return {};
@@ -436,7 +435,7 @@ void TransactionProtocol::log_producer(Stream& stream, Floors floors) {
   SharedOffsets next = stream.next_floors(confirmations_.stable());
   const bool is_idle = stream.confirmed == stream.logged_confirmed;
   if (stream.logging == needed &&
-      distance(*stream.floors, *next) < (is_idle ? idle_floors_lag_max : floors_lag_max))
+      distance(*stream.floors, *next) < options_.floors_lag_max * (is_idle ? idle_floors_factor : 1))
     return;
   stream.floors = std::move(next);
   stream.logged_confirmed = stream.confirmed;

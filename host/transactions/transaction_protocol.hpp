@@ -36,6 +36,8 @@ class TransactionProtocol final : public engine::TransactionPort {
     std::int64_t interval_ns = 100'000'000;  // from the start of one transaction to that of the next
     // The approximate limit of a transaction. When this much is queued, the interval does not apply.
     std::size_t transaction_bytes = 16 * 1024 * 1024;
+    // A search reads all records since a shard's floors, so they are replaced when they lag by so many.
+    std::int64_t floors_lag_max = 10'000;
     Confirmations::Options confirmations{};
     std::function<void(LaneIndex)> wake_lane;  // called when a lane that had no events gets one
     std::function<void(const std::string&)> warn = [](const std::string&) {};

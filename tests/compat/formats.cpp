@@ -14,6 +14,7 @@
 #include "host/engine/messages/stored_message.hpp"
 #include "host/engine/remote/wire.hpp"
 #include "host/engine/replicas/pull_wire.hpp"
+#include "host/engine/shard_log/transactional_emits.hpp"
 #include "host/engine/shard_tables/stored_keys.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/crash.hpp"
@@ -25,6 +26,7 @@
 #include "host/features/diagnostics/overview/report_wire.hpp"
 #include "host/http/member_wire.hpp"
 #include "host/node/loopback_key.hpp"
+#include "host/transactions/output_offsets.hpp"
 #include "journal/file/sector.hpp"
 #include "journal/kafka/kafka_catalog.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -131,6 +133,16 @@ void print_records() {
   const Reminder keys[] = {{"a", "key", request_key, "outcome"}, {"a", "key", request_reply, "reply"}};
   if (cluster::active_version() >= engine::stored_keys_version)
     sample("record.keys", RecordBody{CheckpointPart{{}, {}, keys}}, read, write_record);
+}
+
+void print_floors() {
+  if (cluster::active_version() < engine::output_floors_version) return;
+  const auto read = [](std::string_view bytes) -> Result<transactions::OutputOffsets> {
+    if (const auto floors = transactions::decode_offsets(bytes)) return *floors;
+    return error(ErrorCode::refused, "malformed floors");
+  };
+  sample("producer.floors", transactions::OutputOffsets{{"out", {Offset{0}, Offset{300}}}}, read,
+         transactions::encode_offsets);
 }
 
 void print_kafka_message() {
@@ -491,6 +503,7 @@ int main(int count, char** arguments) {
   }
   cluster::activate(static_cast<cluster::Version>(std::stoul(arguments[1])));
   print_records();
+  print_floors();
   print_kafka_message();
   print_files();
   print_membership();

@@ -68,12 +68,18 @@ class LostMarkers(ExactlyOnceCase):
 
     def start_second(self) -> None:
         self.second.launch()
-        wait_until(lambda: self.first.answers(2), "the brokers find each other", 180, every=0.2)
+        wait_until(
+            lambda: self.second.answers(2) and self.first.answers(2),
+            "the brokers find each other",
+            180,
+            every=0.2,
+        )
 
     def commit_without_second(self, *, kills: bool) -> Host:
         """Returns the host, whose last commit has succeeded while the second broker was down."""
         tables = self.tables("account", self.proxy.address)
         tables["kafka"]["client"] = {"transaction.timeout.ms": 120_000}
+        tables["kafka"]["transaction_interval"] = "3s"  # so that a transaction has outputs for each partition
         host = self.enterContext(Host(tables, progress_warning="2s")).start_ready()
         self.send()
         self.check_outputs(host)

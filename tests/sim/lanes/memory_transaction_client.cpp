@@ -25,6 +25,7 @@ MemoryTransactionClient::MemoryTransactionClient(Options options)
                  .host = options_.host,
                  .interval_ns = 10'000'000 * protocol_speed,
                  .transaction_bytes = 1'000,
+                 .floors_lag_max = 1,
                  .confirmations = {hang_ns},
                  .wake_lane = [](LaneIndex) {},
                  .warn = [this](const std::string& text) { warn(text); }}) {}
