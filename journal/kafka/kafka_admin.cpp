@@ -154,10 +154,10 @@ Result<FoundTopic> KafkaAdmin::State::make(const std::string& topic, const Topic
     return error(ErrorCode::refused, "the journal topic {}: {}", topic, detail);
   Error refusal = failure(code, fmt::format("topic {} cannot be created", topic), detail.c_str(), "Create");
   if (code == RD_KAFKA_RESP_ERR_POLICY_VIOLATION || code == RD_KAFKA_RESP_ERR_INVALID_CONFIG) {
-    refusal.code = ErrorCode::refused;
     refusal.message += ": have the brokers' policy changed";
+  } else if (refusal.code != ErrorCode::refused) {
+    return refusal;
   }
-  if (refusal.code != ErrorCode::refused) return refusal;
   refusal.message += fmt::format(", or have the topic created with {} partitions", request.shards);
   for (const auto& [name, value] : new_topic_settings())
     refusal.message += fmt::format(", {}={}", name, value);

@@ -219,7 +219,7 @@ class BrokerAssignment(GroupCase):
         """The default assignor gives each of the three members one topic."""
         names = ["mixed", "second", "third"]
         self.begin("mixed", 1)
-        topics.create(self.bootstrap, dict.fromkeys(names, 1))
+        topics.create(self.bootstrap, dict.fromkeys(names[1:], 1))
 
         def produce():
             for topic in names:

@@ -2,6 +2,7 @@
 with the tiered storage of Kafka 3.6 and 3.7. Method: a proxy imitates them in front of a real broker."""
 
 import os
+import re
 import unittest
 from typing import ClassVar
 
@@ -74,11 +75,21 @@ class OtherBrokers(HostCase):
     def test_a_topic_whose_required_setting_is_refused_is_created_by_hand(self):
         self.proxy.refused = ["retention.bytes"]
         host = self.durable_host("manual-").start()
-        settings = {"retention.ms": "-1", "retention.bytes": "-1", "max.message.bytes": "2097152"}
-        self.wait_unhealthy(host, "have the topic created with", *map("=".join, settings.items()))
-        names = ("register", "_application", "_catalog")
-        topics.create(self.bootstrap, {f"manual-{name}": 1 for name in names}, settings)
-        self.assertEqual(1, self.add(host.wait_ready()))
+        advice = re.compile(r"topic (\S+) cannot be created.*? created with (\d+) partitions, (.*?);")
+        created = set()
+
+        def follow_advice():
+            code, text = host.get("/healthz?verbose")
+            for topic, count, listed in advice.findall(text):
+                if topic not in created:
+                    settings = dict(one.split("=") for one in listed.split(", "))
+                    topics.create(self.bootstrap, {topic: int(count)}, settings)
+                    created.add(topic)
+            return code == 200
+
+        host.wait(follow_advice, "the host is ready", every=0.2)
+        self.assertIn("manual-register", created)
+        self.assertEqual(1, self.add(host))
 
     def test_the_topic_of_output_positions_needs_no_settings(self):
         self.proxy.refused = ["retention.ms", "segment.ms", UNCLEAN]
