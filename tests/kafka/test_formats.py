@@ -181,12 +181,15 @@ class MoreFormats(FormatCase):
         self.all["modules"].append({"path": os.environ["SHOAL_CONNECT_MODULE"]})
         self.source["format"] = "connect"
         self.assertIn('Date, which would be misread: give the source key_format = "connect"', refusal())
-        self.source["key_format"] = "connect"
+        self.source.update(key_format="connect", messages={"Click": "click"})
         self.apply()
-        self.running.wait_finished(1, 120)
-        self.running.wait(
-            lambda: "19.99" in self.running.shoal("entity", "get", "user", "2026-03-04")[1], "the price"
+        self.put(
+            key, json.dumps({"schema": {"type": "struct", "name": "Click", "fields": []}, "payload": {}})
         )
+        (click,) = self.expect_clicks("19.99")
+        self.assertEqual(b"2026-03-04", click.key)
+        self.source.update(format="", messages={})
+        self.apply()  # only a new source is checked
 
     def test_dead_letters_without_durability(self):
         self.check_letters("none")
