@@ -209,11 +209,8 @@ class WithForwardedRecords(RoundsCase, UpgradeCase):
         with mock.patch.object(shoal_host, "SHOAL", OLD):
             hosts = self.start_cluster()
 
-        def close(closed):
-            for key in KEYS:
-                self.host.wait(
-                    lambda: self.host.ask("tally", key, "close", {"closed": closed})[0] == 200, key
-                )
+        def close(key, closed):
+            self.host.wait(lambda: self.host.ask("tally", key, "close", {"closed": closed})[0] == 200, key)
 
         def wait_pending(count):
             def pending():
@@ -222,7 +219,8 @@ class WithForwardedRecords(RoundsCase, UpgradeCase):
             self.host.wait(lambda: pending() > count, f"more than {count} forwarded records are pending")
             return pending()
 
-        close(True)
+        for key in KEYS:
+            close(key, True)
         self.send(3)
         wait_pending(0)
         for host in hosts:
@@ -235,7 +233,8 @@ class WithForwardedRecords(RoundsCase, UpgradeCase):
         self.raise_version(self.host)
         self.send(10)
         wait_pending(before)
-        close(False)
+        for key in KEYS:
+            close(key, False)
         self.send(3)
         self.expect()
 
