@@ -35,11 +35,11 @@ void add_to_index(std::string_view name, AvroType& type) {
 
 }  // namespace
 
-const Node& attribute(const Node& schema, const std::string& name, std::optional<Node::Kind> kind) {
+const Node& attribute(const Node& schema, const char* name, std::optional<Node::Kind> kind) {
   const Node* const found = schema.find(name);
-  if (found == nullptr) throw SchemaError("\"" + name + "\" is missing");
+  if (found == nullptr) throw SchemaError("\"" + std::string(name) + "\" is missing");
   if (kind && found->kind != *kind)
-    throw SchemaError("\"" + name + "\" must be " + std::string(to_string(*kind)));
+    throw SchemaError("\"" + std::string(name) + "\" must be " + std::string(to_string(*kind)));
   return *found;
 }
 

@@ -79,7 +79,7 @@ struct AvroType {
 inline constexpr std::string_view avro_duration_parts[] = {"months", "days", "milliseconds"};
 
 // Returns a member of a schema. Throws SchemaError if it is missing, or of another kind.
-const Node& attribute(const Node& schema, const std::string& name, std::optional<Node::Kind> kind = {});
+const Node& attribute(const Node& schema, const char* name, std::optional<Node::Kind> kind = {});
 // Returns nullopt unless the member is an integer from 0 to INT32_MAX.
 std::optional<std::uint32_t> count_attribute(const Node& schema, std::string_view name);
 
