@@ -7,10 +7,12 @@
 #include <set>
 #include <utility>
 
+#include "host/api/json_text.hpp"
 #include "host/kafka/connect_envelope.hpp"
 #include "host/kafka/json_key.hpp"
 #include "host/kafka/key_format.hpp"
 #include "shoal/abi/entity.h"
+#include "shoal/detail/byte_order_mark.hpp"
 #include "shoal/detail/utf8.hpp"
 #include "shoal/detail/value_kinds.hpp"
 
@@ -36,16 +38,9 @@ Error registry_is_needed(const std::string& topic, std::string_view parts) {
 }
 
 Result<OrderedJson> parse_json_object(std::string_view text, unsigned depth_max) {
-  bool is_too_deep = false;
-  const auto keep = [&](int depth, OrderedJson::parse_event_t, const OrderedJson&) {
-    is_too_deep = is_too_deep || std::cmp_greater(depth, depth_max);
-    return !is_too_deep;
-  };
-  OrderedJson parsed = OrderedJson::parse(text, keep, false);
-  if (is_too_deep) return error(ErrorCode::invalid_argument, "it has over {} levels", depth_max);
-  if (parsed.is_object()) return parsed;
-  return error(ErrorCode::invalid_argument, "it is not {}",
-               parsed.is_discarded() ? "JSON" : "an object with fields");
+  auto parsed = management::read_ordered_json(detail::without_byte_order_mark(text), depth_max);
+  if (!parsed || parsed.value().is_object()) return parsed;
+  return error(ErrorCode::invalid_argument, "it is not an object with fields");
 }
 
 class ValueProfiler {

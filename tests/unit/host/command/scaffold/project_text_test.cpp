@@ -169,11 +169,11 @@ TEST(ProjectText, AWideStructKeepsItsIdField) {
 }
 
 TEST(ProjectText, UnrecognizedValuesAreLocated) {
-  EXPECT_THAT(
-      generated({{"{}", "a,b", "{}"}}),
-      HasSubstr("1 of 3 sampled values will become dead letters (partition 0 offset 1: it is not JSON)"));
+  EXPECT_THAT(generated({{"{}", "a,b", "{}"}}),
+              HasSubstr("1 of 3 sampled values will become dead letters (partition 0 offset 1: the text is "
+                        "not JSON: expected a value (at byte 0 of 3))"));
   EXPECT_THAT(generated({{"[1]"}}), AllOf(HasSubstr("error: topic orders"), HasSubstr("not an object")));
-  EXPECT_THAT(generated({{std::string(100'000, '[')}}), HasSubstr("over 32 levels"));
+  EXPECT_THAT(generated({{std::string(100'000, '[')}}), HasSubstr("deeper than 32 levels"));
   EXPECT_THAT(generated({.values = {with_schema(2, "{}")}, .schemas = {"{}"}}),
               HasSubstr("offset 0: unknown schema"));
 }
