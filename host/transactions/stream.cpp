@@ -65,7 +65,7 @@ bool Stream::is_aborted(const engine::EmitBatch& batch, std::size_t at) const {
 
 void Stream::advance(Sequence through) {
   const auto next = aborted.upper_bound({through, UINT32_MAX});
-  mark = next == aborted.end() ? committed : Sequence{next->sequence.value - 1};
+  mark = next == aborted.end() ? committed : std::min(committed, Sequence{next->sequence.value - 1});
   for (; !batches.empty() && batches.front()->sequences.back() <= *mark; batches.pop_front()) {
     bytes -= batches.front()->bytes();
     sent.push_back(batches.front());

@@ -46,7 +46,8 @@ struct Stream {
   journal::Sequence confirmed{};  // the emits up to here are readable, and the lane knows it
   std::deque<Unconfirmed> unconfirmed{};
   bool needs_search = false;
-  // The emits up to `committed` that Kafka has aborted. They stay here until they are confirmed.
+  // The emits that a search has found aborted, until they are confirmed. Those above `committed` count too,
+  // because Kafka may have reported an outdated mark.
   std::set<journal::EmitId> aborted{};
   // What the lane was asked to log, and has logged: a transactional id, and floors for a number of topics
   // (see Confirmations::topics_added).

@@ -53,7 +53,7 @@ std::string why_out_of_date(const engine::EmitStream& stream, const MarkPlace& p
       place.group, stream.type);
 }
 
-std::string why_sent_again(const engine::EmitStream& stream, std::size_t count) {
+std::string why_sent_again(const engine::EmitStream& stream, std::ptrdiff_t count) {
   return fmt::format("type {} shard {}: Kafka has aborted {} outputs after their commit; sending them again",
                      stream.type, stream.id.shard.shard.value, count);
 }
@@ -310,8 +310,10 @@ void TransactionProtocol::recover(Stream& stream, Sequence mark, const Found& fo
   stream.recovery = {};
   stream.committed = std::max(stream.committed, mark);
   if (std::exchange(stream.needs_search, false)) {
-    stream.aborted = {found.aborted.begin(), found.aborted.upper_bound({stream.committed, UINT32_MAX})};
-    if (!stream.aborted.empty()) options_.warn(why_sent_again(stream.spec, stream.aborted.size()));
+    stream.aborted = found.aborted;
+    const auto lost =
+        std::ranges::count_if(found.aborted, [&](auto id) { return id.sequence <= stream.committed; });
+    if (lost > 0) options_.warn(why_sent_again(stream.spec, lost));
   }
   stream.advance(stream.confirmed);
   confirm(stream, *stream.mark);

@@ -298,6 +298,23 @@ TEST_F(TransactionProtocolTest, SendsOnlyTheAbortedEmitsAgainAfterTheOperatorHas
   EXPECT_EQ(committed_[0], 3U);
 }
 
+TEST_F(TransactionProtocolTest, KeepsItsFloorsForAbortedEmitsAboveAMarkThatMayBeOutdated) {
+  commit_three();
+  protocol_.submit(stream_id(0), batch_of({4}));
+  read_ends(interval_ns, {.stable = out(16)});
+  take_transaction();
+  complete({"no answer"});
+  take<InitProducer>();
+  complete();
+  take<Fence>();
+  complete();
+  take<ReadMarks>();
+  complete({.marks = {Sequence{3}}, .found = {{stream_id(0).shard, {.aborted = {{Sequence{4}, 0}}}}}});
+  EXPECT_EQ(floors_[0], out(10));
+  now_ns_ += interval_ns;
+  EXPECT_EQ(take_transaction(), (Marks{{0, 4}}));
+}
+
 TEST_F(TransactionProtocolTest, SearchesIfTheStableOffsetHasPassedLate) {
   commit_three();
   read_ends(6 * second_ns, {.stable = out(16)});
