@@ -42,7 +42,8 @@ Result<std::string> read_secret_file(const std::filesystem::path& path) {
   if (!read)
     return error(ErrorCode::bad_config, "{}: check the path and its permissions", read.error().message);
   std::string text = std::move(read).value();
-  text.erase(text.find_last_not_of("\r\n") + 1);
+  // Blank lines at the end are dropped. Blanks on the last line are not, since a password may end with one.
+  text = text.substr(0, text.find_first_of("\r\n", text.find_last_not_of(" \t\r\n") + 1));
   if (text.empty()) return bad_secret_file(path, "is empty: write the secret into it");
   if (!detail::is_utf8(text) || text.find('\0') != std::string::npos)
     return bad_secret_file(

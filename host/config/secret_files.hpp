@@ -20,8 +20,8 @@ enum class SecretFiles {
 // If the key is the name of a secret followed by `_file`, returns that name, and otherwise an empty view.
 std::string_view secret_of_file_key(std::string_view key);
 
-// Returns the file's text without trailing line breaks. Fails with bad_config unless it is a regular file
-// with 1 byte to 1 MiB of UTF-8. The error names the file, and never contains its content.
+// Returns the file's text without trailing line breaks and blank lines. Fails with bad_config unless it is a
+// regular file with 1 byte to 1 MiB of UTF-8. The error names the file, and never contains its content.
 Result<std::string> read_secret_file(const std::filesystem::path& path);
 
 // Replaces the keys that name a secret's file, at any depth of `value`. Relative paths start at `base`.

@@ -286,7 +286,7 @@ class Dashboard(unittest.TestCase):
         browser.driver.refresh()
         browser.wait_for(HOSTILE_ID)
         browser.find(".states a").click()
-        browser.wait_for('"distance_miles": 7', "nothing is wrong with aircraft -%3Cimg%20")
+        browser.wait_for('"distance_miles": 7', "shoal why aircraft '%2D%3Cimg", "%2541")
         browser.open(f"{url}&prefix=X", "No id begins with X")
 
     def test_a_hundred_hosts_with_ten_thousand_shards(self):

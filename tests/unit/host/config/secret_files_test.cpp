@@ -41,9 +41,11 @@ class SecretFilesTest : public testing::Test {
   LoadOptions options_;
 };
 
-TEST_F(SecretFilesTest, AByteOrderMarkIsNotPartOfASecret) {
+TEST_F(SecretFilesTest, AByteOrderMarkAndBlankLinesAreNotPartOfASecret) {
   write_secret("\xEF\xBB\xBFhunter2\r\n");
   EXPECT_EQ(read_secret_file(directory_ / "etc/secret").value(), "hunter2");
+  write_secret("a\nb \r\n \t\r\n");
+  EXPECT_EQ(read_secret_file(directory_ / "etc/secret").value(), "a\nb ");
   write_secret({"\xFF\xFEh\0i\0", 6});
   EXPECT_THAT(error_of(kafka_), HasSubstr("save it as UTF-8"));
 }
