@@ -190,8 +190,9 @@ def _time(_: object, data: Any, unit: timedelta = MS) -> datetime:
 
 
 def _date(info: object, data: Any) -> date:
+    """Midnight in any zone stands for that date."""
     value = _time(info, data, DAY)
-    return (value.astimezone(UTC) if value.tzinfo else value).date()
+    return (value.astimezone(UTC) if value.tzinfo and value.time() != time() else value).date()
 
 
 def _duration(_: object, data: Any) -> timedelta:

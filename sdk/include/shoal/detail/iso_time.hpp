@@ -60,12 +60,15 @@ constexpr bool is_date(std::int64_t year, std::int64_t month, std::int64_t day) 
 // is refused, because it leaves the instant open when clocks are set back.
 class IsoTimeParser {
  public:
-  static std::optional<Instant> parse(std::string_view text) {
+  // If `tick` is a day, midnight in any zone stands for that date.
+  static std::optional<Instant> parse(std::string_view text, TickLength tick = {}) {
     IsoTimeParser parser(text);
     Instant time{.seconds = parser.date() * seconds_per_day};
     if (parser.take('T') || parser.take('t') || parser.take(' ')) {
       parser.add_time_of_day(time);
-      if (!parser.rest_.empty()) time.seconds -= parser.zone_offset();
+      const std::int64_t offset = parser.rest_.empty() ? 0 : parser.zone_offset();
+      if (tick.seconds != seconds_per_day || time.seconds % seconds_per_day != 0 || time.ns != 0)
+        time.seconds -= offset;
       if (!parser.rest_.empty()) parser.skip_zone_name();
     }
     if (!parser.is_valid_ || !parser.rest_.empty()) return std::nullopt;

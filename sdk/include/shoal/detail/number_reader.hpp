@@ -44,7 +44,7 @@ class NumberReader {
 
   std::uint64_t time(const Token& token, const Target& target) const {
     if (token.kind == Token::Kind::text) {
-      return ticks(IsoTimeParser::parse(token.text), target,
+      return ticks(IsoTimeParser::parse(token.text, target.tick), target,
                    "expected an ISO 8601 time, such as 2013-01-31T05:40:00Z; a zone's name needs an offset");
     }
     if (token.kind == Token::Kind::extension)
@@ -103,8 +103,8 @@ class NumberReader {
     const bool may_be_span = target.is_duration && number.kind == Token::Kind::text;
     if (const std::optional<Instant> span = may_be_span ? DurationParser::parse(token.text) : std::nullopt) {
       const double ns = static_cast<double>(span->seconds) * 1e9 + static_cast<double>(span->ns);
-      return ns / static_cast<double>(target.tick.seconds) /
-             static_cast<double>(ns_per_second / target.tick.per_second);
+      const std::int64_t part_ns = ns_per_second / target.tick.per_second;
+      return ns / static_cast<double>(target.tick.seconds) / static_cast<double>(part_ns);
     }
     if (number.kind != Token::Kind::real) self.in_.mismatch("a number", token.kind);
     const double result = target.kind == Target::Kind::real32 ? float_of(number) : number.real;
