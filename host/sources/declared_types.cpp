@@ -21,7 +21,8 @@ constexpr std::int64_t sampled_offsets_per_partition = 8;
 Result<std::vector<kafka::ScanStart>> newest_stretches(const config::Source& source,
                                                        kafka::TopicClient& client) {
   SHOAL_TRY(topics, client.topics(declared_types_timeout));
-  kafka::StartQuestion question{.partitions = {}, .start = config::Start::latest};
+  kafka::StartQuestion question;
+  question.start = config::Start::latest;
   for (const auto& [topic, count] : topics) {
     if (!config::selects_topic(source.topics, topic)) continue;
     for (std::uint32_t index = 0; index < count; ++index)
@@ -45,9 +46,10 @@ Result<std::vector<kafka::ScanStart>> newest_stretches(const config::Source& sou
 std::vector<std::string> unapplied_types(const config::Config& config, const config::Source& source,
                                          EntityIds ids, kafka::TopicClient& client) {
   const bool checks_values = source.format.empty();
-  const bool checks_keys =
-      ids == EntityIds::free && source.key_format == "json" && !source.has_id_in_message();
-  if (!checks_values && !checks_keys) return {};
+  const bool has_id_in_key = ids == EntityIds::free && !source.has_id_in_message();
+  const bool checks_keys = has_id_in_key && source.key_format == "json";
+  const bool uses_raw_keys = has_id_in_key && source.key_format == config::Source{}.key_format;
+  if (!checks_values && !checks_keys && !uses_raw_keys) return {};
   const auto starts = newest_stretches(source, client);
   if (!starts) return {};
   std::map<std::string_view, std::string> problems;  // by the key that the source lacks
@@ -64,6 +66,14 @@ std::vector<std::string> unapplied_types(const config::Config& config, const con
                       source.name, parts, starts.value()[index].partition.topic, type, key));
     };
     if (checks_values) check(record.value, "values", "format");
+    if (uses_raw_keys && !kafka::connect_schema_of(record.key).empty()) {
+      problems.try_emplace(
+          "key_format",
+          fmt::format("source '{}': each key of topic {} includes its schema, which would become part of the "
+                      "entity's id: give the source key_format = \"connect\", and add Shoal's module "
+                      "connect.so to [[modules]] (docs/guide/kafka-connect.md)",
+                      source.name, starts.value()[index].partition.topic));
+    }
     if (checks_keys) check(record.key, "keys", "key_format");
     return ++counts[index] < sampled_offsets_per_partition ? kafka::ScanStep::next : kafka::ScanStep::stop;
   };

@@ -126,9 +126,8 @@ class Formats(FormatCase):
 
 class MoreFormats(FormatCase):
     def test_a_header_selects_the_message(self):
-        self.prepare(
-            source={"format": "", "message_header": "ce_type", "messages": {"com.shop.Click": "click"}}
-        )
+        self.prepare(source={"format": "", "message_header": "ce_type"})
+        self.source["messages"] = {"com.shop.Click": "click", "com.shop.Move": self.source["message"]}
         producer = topics.producer(self.bootstrap)
 
         def send(value, *types):
@@ -140,7 +139,7 @@ class MoreFormats(FormatCase):
         send('{"region":"two"}')
         send('{"region":"three"}', None)
         send("{}", "com.shop.Click")
-        send("{}", "com.shop.Tap")
+        send('{"region":"unlisted"}', "com.shop.Tap")
         self.start()
         self.expect_clicks("one", "three")
         self.wait_pending(1)
@@ -181,6 +180,8 @@ class MoreFormats(FormatCase):
         self.all["modules"].append({"path": os.environ["SHOAL_CONNECT_MODULE"]})
         self.source["format"] = "connect"
         self.assertIn('Date, which would be misread: give the source key_format = "connect"', refusal())
+        del self.source["key_format"]
+        self.assertIn('part of the entity\'s id: give the source key_format = "connect"', refusal())
         self.source.update(key_format="connect", messages={"Click": "click"})
         self.apply()
         self.put(

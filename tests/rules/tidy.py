@@ -33,6 +33,7 @@ GROUPS = {
     "core": ("cluster/", "journal/", "host/kafka/", "host/engine/", "host/modules/"),
     "front": ("host/api/", "host/command/", "host/http/"),
     "host": ("host/",),
+    "connect": ("plugins/registry/connect.cpp",),
 }
 
 

@@ -153,7 +153,14 @@ void RecordPreparer::select_message(shoal_record& record, std::string_view type_
 Prepared RecordPreparer::convert_value(shoal_record& record, const modules::EntityType& type) {
   if (is_null(record.value)) return {};
   const bool has_header = !settings_.message_header.empty();
-  if (has_header) select_message(record, Record(record).header(settings_.message_header).value_or(""));
+  if (const auto name = has_header ? Record(record).header(settings_.message_header) : std::nullopt) {
+    if (!name->empty() && !settings_.messages.contains(*name)) {
+      return rejection(DeadLetterReason::unknown_message,
+                       fmt::format("the header {} is '{:.200}': add it to the source's messages",
+                                   settings_.message_header, *name));
+    }
+    select_message(record, *name);
+  }
   if (settings_.format.empty()) return {};
   constexpr Prepared unknown{DeadLetterReason::unknown_message, false,
                              "the type has no such message in this host's module"};
