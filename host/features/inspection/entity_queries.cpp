@@ -131,6 +131,7 @@ void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
               management::Callback<std::vector<std::string>> done) {
   const auto open = host.shards.find_open(type);
   if (!open) return done(open.error());
+  if (const auto runs = host.shards.check_runs(type); !runs) return done(runs.error());
   host.lanes.gather<ShardListing>([number = open.value()->number,
                                    limit](engine::Lane& lane) { return list_in_memory(lane, number, limit); },
                                   [&host, limit, done = std::move(done)](std::vector<ShardListing> listings) {

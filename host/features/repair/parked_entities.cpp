@@ -51,6 +51,7 @@ void list_parked(const HostParts& host, const std::string& name, std::size_t lim
                  Callback<std::vector<ParkedEntity>> done) {
   const auto open = host.shards.find_open(name);
   if (!open) return done(open.error());
+  if (const auto runs = host.shards.check_runs(name); !runs) return done(runs.error());
   host.lanes.gather<ParkedEntity>(
       [type = open.value(), limit](engine::Lane& lane) {
         return read_parked(lane, type->number, *type->placement, limit);
