@@ -108,7 +108,9 @@ class Homes(unittest.TestCase):
         self.assertEqual(0, b.stop())
         a.wait(lambda: "b" not in a.members(), "b has left")
         a.wait(lambda: "no member can run" in a.get("/v1/shards/account")[1], "the shards have no homes")
-        self.assertEqual({503}, {*self.statuses(a), a.get("/v1/entities/account/x")[0]})
+        self.assertEqual({503}, self.statuses(a))
+        for path in ("/v1/entities/account/x", "/v1/entities/account", "/v1/parked/account"):
+            self.assertEqual(503, a.get(path)[0], path)
         self.assertEqual({404}, self.statuses(a, ["nothing"]))
 
     def test_a_type_is_unavailable_while_the_hosts_of_its_role_are_down(self):
