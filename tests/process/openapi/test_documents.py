@@ -30,7 +30,7 @@ OTHERS = [
     *([], [None], [1.5], ["a", "a"], [40_000], [[]]),
     *({}, {"a": []}, {"a": [1]}, {"a": [40_000]}, {"-128": True}, {"128": True}, {"1": 1}),
     *({"in-flight": 1}, {"in-flight": -1}, {"landed": 1}),
-    *({"what": "w"}, {"what": "w", "$ref": None, "unknown": 1}, {"what": "w", "$ref": "1"}),
+    *({"what": "w"}, {"what": "w", "$ref": None, "unknown": 1}, {"what": "w", "$ref": "x"}),
     *({"branches": [{"branches": []}]}, {"branches": [{}]}),
     *({"base64": "AAE="}, {"base64": "AAF="}, {"base64": "AAE"}, {"base64": "", "more": 1}),
 ]
@@ -92,6 +92,16 @@ class OneHost(unittest.TestCase):
         for message, code in (("json", 400), ("msgpack", 200)):
             path = f"/v1/call/shapes/1/{message}?timeout_ms=25000"
             self.assertEqual(code, self.host.request("POST", path, [True])[0])
+
+    def test_a_quoted_number_is_accepted_although_the_schema_has_only_the_number(self):
+        def echo(value):
+            return self.host.request(
+                "POST", "/v1/call/shapes/1/json?timeout_ms=25000", {"must": True, **value}
+            )
+
+        code, text = echo({"i8": "127"})
+        self.assertEqual((200, 127), (code, json.loads(text)["i8"]))
+        self.assertEqual(400, echo({"i8": "128"})[0])
 
     def test_messages_that_are_not_structs_agree_too(self):
         for message in ("numbers", "any", "bytes"):
