@@ -212,8 +212,8 @@ TEST_F(FeedCsv, AFileErrorIsReportedAfterWhatCameBeforeItIsDelivered) {
 // A tab is two bytes in JSON.
 TEST_F(FeedCsv, ARecordTooLargeIsNamedByItsLine) {
   auto feed = options();
-  std::ofstream{cluster_.directory() / "large.csv"} << "id,text\n1,a\n2," << std::string(600'000, '\t')
-                                                    << "\n3,c\n";
+  std::ofstream{cluster_.directory() / "large.csv"} << "id,text\n1,a\n2,\"" << std::string(600'000, '\t')
+                                                    << "\"\n3,c\n";
   feed.file = cluster_.directory() / "large.csv";
   feed.key_column = "id";
   const auto totals = feed_csv(feed);
