@@ -71,6 +71,16 @@ def is_free(port):
         return one.connect_ex(("127.0.0.1", port)) != 0 and reserve(port)
 
 
+def proxied_listener(proxy_port, broker_port):
+    """The settings of a broker that also listens at `broker_port`, and advertises `proxy_port` there."""
+    return {
+        "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
+        f"PROXIED://127.0.0.1:{broker_port}",
+        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{proxy_port}",
+        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
+    }
+
+
 def free_ports(count):
     """Consecutive ports that nobody listens on now, below those that the kernel gives to connections: where
     many hosts start at once, the connection of one would else take the port on which another will listen."""

@@ -16,7 +16,7 @@ import urllib.parse
 import zlib
 
 import topics
-from broker import free_ports
+from broker import free_ports, proxied_listener
 from silent_proxy import Request, SilentProxy
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
@@ -37,12 +37,7 @@ IN_KAFKA = ("slow_sink", "slow_journal", "slow_broker", "shard_moving")
 CAUSES = (*IN_MODULE, *IN_KAFKA, "shard_unassigned")
 BACKLOG = 1_500  # of slow records: more than a minute's work for a lane, or ten seconds' for a pool
 PROXY_PORT, PROXIED_PORT = free_ports(2)
-BROKER_SETTINGS = {
-    "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-    f"PROXIED://127.0.0.1:{PROXIED_PORT}",
-    "advertised.listeners": "PLAINTEXT://127.0.0.1:{port}," f"PROXIED://127.0.0.1:{PROXY_PORT}",
-    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
-}
+BROKER_SETTINGS = proxied_listener(PROXY_PORT, PROXIED_PORT)
 
 
 def why(host, about=""):

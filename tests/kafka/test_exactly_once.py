@@ -20,7 +20,7 @@ import java_group
 import requirements
 import shoal_host
 import topics
-from broker import free_ports
+from broker import free_ports, proxied_listener
 from host_case import LONG, HostCase
 from shoal_host import DURABLE_MODULE, Host
 from silent_proxy import Request, SilentProxy
@@ -104,10 +104,7 @@ class ExactlyOnceCase(HostCase):
 
 class ExactlyOnce(ExactlyOnceCase):
     SETTINGS = {
-        "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-        f"PROXIED://127.0.0.1:{BEHIND_PROXY}",
-        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY}",
-        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
+        **proxied_listener(PROXY, BEHIND_PROXY),
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "allow.everyone.if.no.acl.found": "true",
     }

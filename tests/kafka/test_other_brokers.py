@@ -11,7 +11,7 @@ from confluent_kafka.admin import ConfigResource
 import requirements
 import shoal_host
 import topics
-from broker import free_ports
+from broker import free_ports, proxied_listener
 from host_case import HostCase, records
 from imitating_proxy import ImitatingProxy
 
@@ -20,12 +20,7 @@ UNCLEAN = "unclean.leader.election.enable"
 
 
 class OtherBrokers(HostCase):
-    SETTINGS: ClassVar = {
-        "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-        f"PROXIED://127.0.0.1:{BEHIND_PROXY}",
-        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY}",
-        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
-    }
+    SETTINGS: ClassVar = proxied_listener(PROXY, BEHIND_PROXY)
 
     @classmethod
     def setUpClass(cls):

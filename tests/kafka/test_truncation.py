@@ -9,7 +9,7 @@ from typing import ClassVar
 
 import requirements
 import topics
-from broker import free_ports
+from broker import free_ports, proxied_listener
 from broker_disk import cut_log, replace_log
 from host_case import LOOK_SECONDS, HostCase, Quiet
 from silent_proxy import Request, SilentProxy
@@ -19,12 +19,7 @@ BEGIN_MS = int(time.time() * 1000)
 
 
 class Truncation(HostCase):
-    SETTINGS: ClassVar = {
-        "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-        f"PROXIED://127.0.0.1:{BEHIND}",
-        "advertised.listeners": f"PLAINTEXT://127.0.0.1:{{port}},PROXIED://127.0.0.1:{PROXY}",
-        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
-    }
+    SETTINGS: ClassVar = proxied_listener(PROXY, BEHIND)
 
     def send(self, topic, times_ms):
         producer = topics.producer(self.bootstrap)

@@ -40,7 +40,7 @@ constexpr Instant negated(Instant time) {
   return time.ns == 0 ? Instant{-time.seconds, 0} : Instant{-time.seconds - 1, ns_per_second - time.ns};
 }
 
-// Reads the digits, because a double has no room for nanoseconds. Returns nullopt from the year 10000 on,
+// Reads the digits, because a double lacks nanosecond precision. Returns nullopt from the year 10000 on,
 // where the number must have another unit.
 inline std::optional<Instant> instant_of_seconds(const Token& real) {
   if (!(std::fabs(real.real) <= days_of_date(10'000, 1, 1) * seconds_per_day)) return std::nullopt;
