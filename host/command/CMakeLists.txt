@@ -18,6 +18,7 @@ shoal_library(shoal_command_text
     output/shards_text.cpp
     output/status_text.cpp
     output/strategy_text.cpp
+    output/terminal_text.cpp
     output/text_table.cpp
     output/why_text.cpp
   LINKS shoal_config shoal_api nlohmann_json::nlohmann_json
@@ -73,7 +74,6 @@ shoal_library(shoal_command
     output/progress_line.cpp
     output/report.cpp
     output/terminal.cpp
-    output/terminal_text.cpp
     output/top_view.cpp
     output/turn_text.cpp
     output/watch.cpp
