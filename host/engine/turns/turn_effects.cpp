@@ -305,6 +305,10 @@ struct TurnEffects {
     return of(abi).durable_->rows().put(to_view(abi->entity_id), to_view(row->key), to_view(row->value));
   }
 
+  static shoal_status row_put_expiring(const shoal_turn*, const shoal_row*, std::int64_t) {
+    return SHOAL_STATUS_UNSUPPORTED;
+  }
+
   static shoal_status row_erase(const shoal_turn* abi, shoal_bytes key) {
     if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_ERASE); status != SHOAL_STATUS_OK) return status;
     return unless_store_failed(abi, of(abi).durable_->rows().erase(to_view(abi->entity_id), to_view(key)));
@@ -393,6 +397,7 @@ const shoal_effects& turn_effects() {
       TurnEffects::set_alarm,
       TurnEffects::origin,
       TurnEffects::accept,
+      TurnEffects::row_put_expiring,
   };
   return effects;
 }

@@ -251,7 +251,7 @@ typedef struct shoal_effects {
   shoal_status (*request_id)(const struct shoal_turn* turn, shoal_bytes* value);
   /* Finds one of this entity's rows, and sees the changes that this turn has made. `key` may have any size.
    * The result is valid until the next `row_put` or `row_erase`, or the end of the turn. Returns NOT_FOUND if
-   * there is no such row. The three row functions return UNSUPPORTED unless the type has the flag ROWS. */
+   * there is no such row. The row functions return UNSUPPORTED unless the type has the flag ROWS. */
   shoal_status (*row_seek)(const struct shoal_turn* turn, shoal_bytes key, shoal_seek seek, shoal_row* row);
   /* Inserts or replaces a row. Returns TOO_LARGE if the key or this turn's changes exceed their limit.
    * A row function may block on a read of the state store. If that read fails, the host discards the turn at
@@ -270,6 +270,12 @@ typedef struct shoal_effects {
   uint64_t (*origin)(const struct shoal_turn* turn);
   /* Declares that this turn's input belongs to a result that is still open. See `watermark_ms`. */
   void (*accept)(const struct shoal_turn* turn);
+  /* Like `row_put`, but the row expires when event time exceeds `expires_ms` (since the Unix epoch), without
+   * a turn. `row_seek` and `row_erase` do not find it in a TIMED turn whose `watermark_ms` is later, nor in
+   * any turn once the shard's output watermark is. `row_put` makes it permanent again. Returns UNSUPPORTED
+   * unless the turn is TIMED and the cluster version is at least 4, and INVALID_ARGUMENT if the time is
+   * negative. */
+  shoal_status (*row_put_expiring)(const struct shoal_turn* turn, const shoal_row* row, int64_t expires_ms);
 } shoal_effects;
 
 /* The host's memory for a message that `examine` has decoded, so that the turn of its record need not decode
