@@ -35,7 +35,8 @@ constexpr std::uint64_t request_window_percent = 8;
 constexpr std::uint64_t divided_bytes_min = 48 * one_mib;
 constexpr std::uint64_t partition_prefetch_bytes_min = 256 * 1024;
 
-// The size of the state store's cache on a host without a limit.
+// The size of the state store's cache on a host without a limit. A small host doubles the cache's share to
+// approach it, because small memtables cause many more compactions.
 constexpr std::uint64_t store_cache_mib = 64;
 
 // A cache that the operator has made larger than that is part of the reserve, and is never reduced.
@@ -135,9 +136,10 @@ std::size_t MemoryBudget::producer_bytes() const {
 std::size_t MemoryBudget::uncommitted_bytes() const { return producer_bytes() / 2 / lanes_; }
 
 std::size_t MemoryBudget::store_cache_bytes() const {
-  if (cache_bytes_ == 0)
-    return limit_bytes_ == UINT64_MAX ? store_cache_mib * one_mib : share(store_cache_percent);
-  return has_enlarged_cache_ ? cache_bytes_ : std::min(cache_bytes_, share(store_cache_percent));
+  const std::size_t percentage = share(store_cache_percent);
+  const std::size_t bytes = std::clamp<std::size_t>(store_cache_mib * one_mib, percentage, 2 * percentage);
+  if (cache_bytes_ == 0) return limit_bytes_ == UINT64_MAX ? store_cache_mib * one_mib : bytes;
+  return has_enlarged_cache_ ? cache_bytes_ : std::min(cache_bytes_, bytes);
 }
 
 std::size_t MemoryBudget::request_window_bytes(const EntityType& type) const {

@@ -18,6 +18,8 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using rocksdb::Slice;
 
+constexpr std::chrono::milliseconds full_disk_pause{100};
+
 thread_local rocksdb::Status read_error;
 
 // See https://github.com/facebook/rocksdb/pull/11782 and 11786.
@@ -37,7 +39,7 @@ bool is_intact(const Slice& block) {
          load<std::uint32_t>(block.data() + size + 1);
 }
 
-// Once a table is open, each read is of one block.
+// Once a table is open, each read is of one block. Only compactions read more, and they take no errors.
 class WatchedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
  public:
   using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
@@ -96,15 +98,25 @@ class NoFile final : public rocksdb::FSWritableFile {
 
 class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
  public:
-  WatchedFile(RocksDisk& disk, std::unique_ptr<rocksdb::FSWritableFile> file)
-      : FSWritableFileOwnerWrapper(std::move(file)), disk_(disk) {}
+  WatchedFile(RocksDisk& disk, std::string name, std::unique_ptr<rocksdb::FSWritableFile> file)
+      : FSWritableFileOwnerWrapper(std::move(file)), disk_(disk), name_(std::move(name)) {}
 
+  // A failed attempt may have written a part of the data.
   IOStatus Append(const Slice& data, const IOOptions& options, IODebugContext* context) override {
-    return disk_.write([&] { return target()->Append(data, options, context); });
+    const std::uint64_t begin = std::exchange(size_, size_ + data.size());
+    const auto append = [&, is_first = true]() mutable {
+      std::uint64_t end = begin;
+      if (!std::exchange(is_first, false)) {
+        if (IOStatus found = disk_.GetFileSize(name_, options, &end, context); !found.ok()) return found;
+        if (end < begin || end > size_) return IOStatus::Corruption(name_, "its size has changed");
+      }
+      return target()->Append({data.data() + (end - begin), size_ - end}, options, context);
+    };
+    return disk_.write([&] { return disk_.retry(name_, append); });
   }
-  IOStatus Append(const Slice& data, const IOOptions& options, const DataVerificationInfo& checksum,
+  IOStatus Append(const Slice& data, const IOOptions& options, const DataVerificationInfo&,
                   IODebugContext* context) override {
-    return disk_.write([&] { return target()->Append(data, options, checksum, context); });
+    return Append(data, options, context);
   }
   IOStatus Truncate(std::uint64_t size, const IOOptions& options, IODebugContext* context) override {
     return disk_.write([&] { return target()->Truncate(size, options, context); });
@@ -122,12 +134,8 @@ class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
                      IODebugContext* context) override {
     return disk_.write([&] { return target()->RangeSync(offset, bytes, options, context); });
   }
-  // A failed preallocation is ignored, because the later write reports a full disk.
-  IOStatus Allocate(std::uint64_t offset, std::uint64_t bytes, const IOOptions& options,
-                    IODebugContext* context) override {
-    if (!disk_.has_stopped()) target()->Allocate(offset, bytes, options, context).PermitUncheckedError();
-    return IOStatus::OK();
-  }
+  // A preallocated file is truncated when it closes, to a size that omits the parts of failed appends.
+  void PrepareWrite(std::size_t, std::size_t, const IOOptions&, IODebugContext*) override {}
   // The file is closed even after writes have stopped, to release its descriptor.
   IOStatus Close(const IOOptions& options, IODebugContext* context) override {
     const IOStatus closed = target()->Close(options, context);
@@ -136,6 +144,8 @@ class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
 
  private:
   RocksDisk& disk_;
+  const std::string name_;
+  std::uint64_t size_ = 0;  // of the data that was appended
 };
 
 class Directory final : public rocksdb::FSDirectoryWrapper {
@@ -164,8 +174,32 @@ std::string RocksDisk::why() const {
 
 void RocksDisk::stop(const rocksdb::Status& refused) {
   const std::lock_guard lock(mutex_);
-  if (why_.empty()) why_ = refused.ToString();
+  if (!has_stopped()) why_ = refused.ToString();
   has_stopped_.store(true, std::memory_order_release);
+  stopped_.notify_all();
+}
+
+bool RocksDisk::pause(std::chrono::milliseconds duration) {
+  std::unique_lock lock(mutex_);
+  return !stopped_.wait_for(lock, duration, [this] { return has_stopped(); });
+}
+
+// RocksDB has no codes for an exceeded quota or file size. It creates its empty write-ahead logs on a
+// caller's thread, which must not wait.
+IOStatus RocksDisk::retry(const std::string& name, const std::function<IOStatus()>& write) {
+  IOStatus status = write();
+  const auto must_wait = [&] {
+    if (!status.IsNoSpace() && !(status.IsIOError() && status.subcode() == IOStatus::kNone)) return false;
+    const std::lock_guard lock(mutex_);
+    if (!has_stopped()) why_ = status.ToString();
+    return may_wait_ && !name.ends_with(".log");
+  };
+  if (!must_wait()) return status;
+  ++waiting_count_;
+  while (must_wait() && pause(full_disk_pause)) status = write();
+  if (!status.ok()) stop(status);
+  --waiting_count_;
+  return status;
 }
 
 rocksdb::Status RocksDisk::take_read_error() { return std::exchange(read_error, {}); }
@@ -189,25 +223,26 @@ IOStatus RocksDisk::NewRandomAccessFile(const std::string& name, const rocksdb::
 }
 
 template <class Open>
-IOStatus RocksDisk::open(Open&& open, std::unique_ptr<rocksdb::FSWritableFile>* file) {
+IOStatus RocksDisk::open(const std::string& name, Open&& open,
+                         std::unique_ptr<rocksdb::FSWritableFile>* file) {
   std::unique_ptr<rocksdb::FSWritableFile> opened;
-  IOStatus status = write([&] { return open(&opened); });
+  IOStatus status = write([&] { return retry(name, [&] { return open(&opened); }); });
   if (opened == nullptr) opened = std::make_unique<NoFile>();
-  if (status.ok()) *file = std::make_unique<WatchedFile>(*this, std::move(opened));
+  if (status.ok()) *file = std::make_unique<WatchedFile>(*this, name, std::move(opened));
   return status;
 }
 
 IOStatus RocksDisk::NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* context) {
   const auto make = [&](auto* made) { return target()->NewWritableFile(name, options, made, context); };
-  return open(make, file);
+  return open(name, make, file);
 }
 
 IOStatus RocksDisk::ReopenWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                        std::unique_ptr<rocksdb::FSWritableFile>* file,
                                        IODebugContext* context) {
   const auto reopen = [&](auto* made) { return target()->ReopenWritableFile(name, options, made, context); };
-  return open(reopen, file);
+  return open(name, reopen, file);
 }
 
 IOStatus RocksDisk::NewDirectory(const std::string& name, const IOOptions& options,

@@ -1,10 +1,12 @@
 #include "journal/store/rocks_opening.hpp"
 
 #include <fcntl.h>
+#include <rocksdb/write_batch.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -33,8 +35,30 @@ Found inspect(const std::filesystem::path& directory) {
   return {StoreBeginning::damaged, "some of its files are missing"};
 }
 
+// Shoal 0.3.0 left write-ahead logs that were never synced. After a power cut one of them may end early, and
+// RocksDB would replay the next one regardless. So only the oldest is kept, which leaves older marks.
+rocksdb::Status keep_oldest_log(const std::string& directory, rocksdb::Env& env) {
+  rocksdb::FileLock* lock = nullptr;
+  rocksdb::Status status = env.LockFile(directory + "/LOCK", &lock);
+  if (!status.ok()) return status;
+  std::vector<std::string> names;
+  status = env.GetChildren(directory, &names);
+  std::set<std::pair<std::size_t, std::string>> logs;  // in the order of their numbers
+  for (const std::string& name : names) {
+    if (name.ends_with(".log") && name.find_first_not_of("0123456789") == name.rfind('.'))
+      logs.emplace(name.size(), name);
+  }
+  for (; status.ok() && logs.size() > 1; logs.erase(std::prev(logs.end())))
+    status = env.DeleteFile(directory + "/" + logs.rbegin()->second);
+  env.UnlockFile(lock);
+  return status;
+}
+
 Opening open_to_write(const StoreOptions& options) {
-  Opening opening;
+  Opening opening(options);
+  opening.env->CreateDirIfMissing(options.directory).PermitUncheckedError();
+  opening.status = keep_oldest_log(options.directory, *opening.env);
+  if (!opening.status.ok()) return opening;
   rocksdb::DB* database = nullptr;
   opening.status = rocksdb::DB::Open(database_options(options.cache_bytes, opening.env.get()),
                                      options.directory, &database);
@@ -61,6 +85,11 @@ void delete_remains(const StoreOptions& options, Opening& opening) {
   opening.env->UnlockFile(lock);
 }
 
+Begun writable(Opening opening, Found found) {
+  opening.disk->begin_waiting();
+  return {std::move(opening), std::move(found), {}};
+}
+
 // Closes the instance whose write failed, and then reopens the database read-only.
 Begun read_only(const StoreOptions& options, Opening refused, Found found) {
   std::string why = refused.disk->why();
@@ -76,6 +105,26 @@ rocksdb::ReadOptions in_total_order() {
   return options;
 }
 
+// RocksDB's own stall would last for as long as a flush waits for space, and would hold up the lane's reads.
+rocksdb::Status Opening::write(rocksdb::WriteBatch& batch) const {
+  // No `memtable_insert_hint_per_batch`: RocksDB shares that hint between its skip lists of keys and of
+  // range deletions, so a batch that has both corrupts the memtable.
+  rocksdb::WriteOptions options;
+  options.disableWAL = options.no_slowdown = true;
+  while (!disk->is_full()) {
+    rocksdb::Status written = database->Write(options, &batch);
+    if (!written.IsIncomplete() || !disk->pause(std::chrono::milliseconds(1))) return written;
+  }
+  return rocksdb::Status::Incomplete();
+}
+
+rocksdb::Status Opening::flush(FlushWait wait) const {
+  rocksdb::FlushOptions options;
+  options.wait = wait == FlushWait::until_synced;
+  options.allow_write_stall = true;  // or it would wait for compactions
+  return database->Flush(options);
+}
+
 std::vector<LogShard> Opening::shards() const {
   std::vector<LogShard> found;
   if (database == nullptr) return found;
@@ -89,7 +138,7 @@ std::vector<LogShard> Opening::shards() const {
 }
 
 Opening open_to_read(const StoreOptions& options) {
-  Opening opening;
+  Opening opening(options);
   rocksdb::DB* database = nullptr;
   opening.status = rocksdb::DB::OpenForReadOnly(database_options(options.cache_bytes, opening.env.get()),
                                                 options.directory, &database);
@@ -108,10 +157,10 @@ Result<Begun> open_database(const StoreOptions& options, bool is_damaged) {
     if (opening.disk->has_stopped()) return read_only(options, std::move(opening), {});
     found = opening.status.ok() ? inspect(*opening.database)
                                 : Found{StoreBeginning::damaged, opening.status.ToString()};
-    if (found.beginning == StoreBeginning::as_left) return Begun{std::move(opening), {}, {}};
+    if (found.beginning == StoreBeginning::as_left) return writable(std::move(opening), {});
   }
   // DestroyDB takes the database's lock first, so a database that another process has open is left intact.
-  Opening destroying;
+  Opening destroying(options);
   destroying.status =
       rocksdb::DestroyDB(options.directory, database_options(options.cache_bytes, destroying.env.get()));
   if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
@@ -122,14 +171,17 @@ Result<Begun> open_database(const StoreOptions& options, bool is_damaged) {
                  options.directory, destroying.status.ToString());
   }
   Opening opening = open_to_write(options);
-  if (opening.status.ok()) opening.status = opening.database->Put({}, version_key(), version_value());
+  rocksdb::WriteBatch version;
+  if (opening.status.ok()) opening.status = version.Put(version_key(), version_value());
+  if (opening.status.ok()) opening.status = opening.write(version);
+  if (opening.status.ok()) opening.status = opening.flush(FlushWait::until_synced);
   if (opening.disk->has_stopped()) return read_only(options, std::move(opening), std::move(found));
   if (!opening.status.ok()) {
     return error(ErrorCode::failed,
                  "the state store in {} cannot be created: {}: check the directory and its disk",
                  options.directory, opening.status.ToString());
   }
-  return Begun{std::move(opening), std::move(found), {}};
+  return writable(std::move(opening), std::move(found));
 }
 
 bool has_capacity(const StoreOptions& options) {

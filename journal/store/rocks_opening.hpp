@@ -4,6 +4,7 @@
 
 #include <rocksdb/db.h>
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -13,9 +14,13 @@
 
 namespace shoal::journal {
 
+enum class FlushWait : std::uint8_t { none, until_synced };
+
 // An open instance of the database. Its members are destroyed in reverse order.
 struct Opening {
-  std::shared_ptr<RocksDisk> disk = std::make_shared<RocksDisk>();
+  explicit Opening(const StoreOptions& options) : disk(std::make_shared<RocksDisk>(options.files)) {}
+
+  std::shared_ptr<RocksDisk> disk;
   std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(disk);
   std::unique_ptr<rocksdb::DB> database;  // null if the database is missing or unreadable
   rocksdb::Status status;
@@ -23,6 +28,9 @@ struct Opening {
 
   bool takes_writes() const { return is_writable && !disk->has_stopped(); }
   std::vector<LogShard> shards() const;
+  // Fails with Incomplete, and writes nothing, while the disk is full.
+  rocksdb::Status write(rocksdb::WriteBatch& batch) const;
+  rocksdb::Status flush(FlushWait wait) const;
 };
 
 struct Found {
@@ -40,7 +48,7 @@ struct Begun {
 Result<Begun> open_database(const StoreOptions& options, bool is_damaged = false);
 // Opens the database read-only, in the state that it had when a write failed.
 Opening open_to_read(const StoreOptions& options);
-// Whether the disk has room to open the database, which may write a second copy of its write-ahead logs.
+// Whether the disk has room to open the database, which copies a write-ahead log into a table.
 bool has_capacity(const StoreOptions& options);
 // The options for an iterator whose keys need not have a common `row_prefix_of`.
 rocksdb::ReadOptions in_total_order();

@@ -6,7 +6,6 @@
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
-#include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_buffer_manager.h>
 
 #include <algorithm>
@@ -22,19 +21,22 @@ namespace shoal::journal {
 namespace {
 
 constexpr int open_files_max = 256;
-constexpr int background_jobs = 2;
+// One job flushes. A full compaction can take hours, so others must merge the new runs meanwhile.
+constexpr int background_jobs = 4;
 constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 constexpr double memtable_filter_share = 0.03;
 constexpr std::size_t memtable_bytes_max = 64 * 1024 * 1024;
 constexpr int cache_shard_bits = 4;
 // Hot states and rows are in the lanes' memory anyway, so data blocks must not displace indexes and filters.
 constexpr double index_cache_share = 0.9;
-constexpr int level_0_files_max = 4;  // each read probes the filters of all of them
-// A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
-constexpr double level_size_ratio = 5;
-// A file is compacted early if it has a long run of deletions, which each scan would have to step over.
-constexpr std::size_t deletion_window_keys = 16'384;
-constexpr std::size_t deletion_window_deletions_max = 16'000;
+// Each read probes the filters of all sorted runs. Writes stall at the maximum.
+constexpr int sorted_runs_target = 10;
+constexpr int sorted_runs_max = 30;
+// A run is merged with newer ones that have half its size. With RocksDB's default, a few runs of similar
+// size would stay apart, and each small flush would then rewrite a large run.
+constexpr unsigned merge_ratio_percent = 100;
+constexpr unsigned obsolete_percent_max = 100;  // of the oldest run
+constexpr std::size_t compaction_read_bytes = 128 * 1024;
 
 // RocksDB's info log is disabled, because writing it could fail, and each call returns its own errors.
 class NoLog final : public rocksdb::Logger {
@@ -53,8 +55,20 @@ class RowPrefix final : public rocksdb::SliceTransform {
   bool InDomain(const rocksdb::Slice& key) const override { return !Transform(key).empty(); }
 };
 
-// A restart replays what the memtables held, so they do not grow with a large cache.
-std::size_t memtable_bytes(std::size_t cache_bytes) { return std::min(cache_bytes / 4, memtable_bytes_max); }
+// Universal compaction rewrites a state about once for each tripling of the store. It must not be triggered
+// by deletions, because it would then merge each such flush with the whole store.
+void set_compaction(rocksdb::Options& database) {
+  database.compaction_style = rocksdb::kCompactionStyleUniversal;
+  database.compaction_options_universal.size_ratio = merge_ratio_percent;
+  database.compaction_options_universal.max_size_amplification_percent = obsolete_percent_max;
+  database.level0_file_num_compaction_trigger = sorted_runs_target;
+  database.level0_slowdown_writes_trigger = database.level0_stop_writes_trigger = sorted_runs_max;
+  database.compaction_readahead_size = compaction_read_bytes;
+  // A compaction holds the index and the filter of its output file in memory.
+  database.target_file_size_base = database.write_buffer_size;
+  database.target_file_size_multiplier = 2;  // so that the open files cover a large store
+  database.max_background_jobs = background_jobs;
+}
 
 }  // namespace
 
@@ -72,15 +86,6 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   rocksdb::Options database;
   database.prefix_extractor = std::make_shared<RowPrefix>();
-  database.table_properties_collector_factories.push_back(
-      rocksdb::NewCompactOnDeletionCollectorFactory(deletion_window_keys, deletion_window_deletions_max));
-  // A compaction holds the index and the filter of its output file in memory.
-  database.target_file_size_base = std::min<std::uint64_t>(database.target_file_size_base, cache_bytes);
-  database.target_file_size_multiplier = 2;  // so that the open files cover a large store
-  database.level_compaction_dynamic_level_bytes = true;
-  database.level0_file_num_compaction_trigger = level_0_files_max;
-  database.max_bytes_for_level_base = level_0_files_max * memtable_bytes(cache_bytes);
-  database.max_bytes_for_level_multiplier = level_size_ratio;
   database.env = env;
   database.create_if_missing = true;
   database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
@@ -92,11 +97,12 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   // A filter spares most reads the search of the memtables.
   database.memtable_whole_key_filtering = true;
   database.memtable_prefix_bloom_size_ratio = memtable_filter_share;
-  database.write_buffer_size = memtable_bytes(cache_bytes);
-  database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 2, cache);
-  database.max_total_wal_size = 8 * database.write_buffer_size;
+  // The cache lends its memory to the memtables. The second one exists only during a flush.
+  database.write_buffer_size = std::min(cache_bytes / 8 * 3, memtable_bytes_max);
+  database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 8 * 7, cache);
+  database.avoid_flush_during_shutdown = true;  // that flush would wait for compactions
+  set_compaction(database);
   database.max_open_files = open_files_max;
-  database.max_background_jobs = background_jobs;
   database.info_log = std::make_shared<NoLog>();
   database.stats_dump_period_sec = 0;
   database.stats_persist_period_sec = 0;

@@ -13,6 +13,7 @@
 #include <system_error>
 #include <utility>
 
+#include "journal/store/flush_pacer.hpp"
 #include "journal/store/rocks_opening.hpp"
 #include "journal/store/store_codec.hpp"
 
@@ -48,14 +49,21 @@ Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_v
   return copy_of(*state);
 }
 
-// After a failed write, the database is reopened: read-only while the disk is full, and writable as soon as
-// there is space.
+// The parts of a mark that decide how much of the log a recovery needs.
+using Starts = std::pair<Sequence, Sequence>;
+Starts starts_of(const StoreMark& mark) { return {mark.checkpoint_begin, mark.resume.begin}; }
+
+// After its disk has stopped, the database is reopened: read-only at first, and writable once there is space.
 class RocksStateStore final : public StateStore {
  public:
   RocksStateStore(StoreOptions options, Begun begun)
       : options_(std::move(options)),
         opening_(std::move(begun.opening)),
         refused_(std::move(begun.refused)) {}
+  ~RocksStateStore() override {
+    opening_.disk->end_waiting();
+    if (opening_.takes_writes()) opening_.flush(FlushWait::until_synced).PermitUncheckedError();
+  }
 
   Result<std::optional<StoreMark>> mark(LogShard shard) override {
     return reading([&](rocksdb::DB* database) -> Result<std::optional<StoreMark>> {
@@ -68,7 +76,7 @@ class RocksStateStore final : public StateStore {
       const auto mark = mark_of(shard, value);
       if (!mark) return damaged("mark", shard);
       const std::lock_guard lock(known_mutex_);
-      known_.try_emplace(shard, Known{Condition::as_stored, std::move(value)});
+      known_.try_emplace(shard, Known{Condition::as_stored, starts_of(*mark)});
       return mark;
     });
   }
@@ -78,22 +86,20 @@ class RocksStateStore final : public StateStore {
     const std::shared_lock lock(mutex_);
     SHOAL_TRY(is_visible, check(shard));
     if (!opening_.takes_writes()) return cannot_write();
-    std::string value = mark_value(shard, mark);
     rocksdb::WriteBatch batch;
     rocksdb::Status status;
     if (!is_visible) status = forget(shard, batch);
     if (status.ok() && changes.drops_rows) status = delete_prefix(rows_begin(shard), batch);
-    if (status.ok()) status = batch.Put(mark_key(shard), value);
+    if (status.ok()) status = batch.Put(mark_key(shard), mark_value(shard, mark));
     if (status.ok()) status = add(shard, changes.rows, batch);
     if (status.ok()) status = add(shard, changes.states, batch);
     if (status.ok()) status = commit(batch);
     const std::lock_guard known_lock(known_mutex_);
-    if (opening_.disk->has_stopped()) {
-      known_[shard].unconfirmed_mark = std::move(value);
-      return cannot_write();
-    }
+    Known& known = known_[shard];
+    if (status.ok() && known.starts.value_or(Starts{}) != starts_of(mark)) flushes_.request();
+    if (status.ok()) known = {Condition::as_stored, starts_of(mark), true};
+    if (opening_.disk->has_stopped() || status.IsIncomplete()) return cannot_write();
     if (!status.ok()) return failed_to("write", shard, status);
-    known_[shard] = {Condition::as_stored, std::move(value)};
     return success();
   }
 
@@ -149,13 +155,13 @@ class RocksStateStore final : public StateStore {
       rocksdb::WriteBatch batch;
       rocksdb::Status status = forget(shard, batch);
       if (status.ok()) status = commit(batch);
-      if (!opening_.disk->has_stopped()) {
+      if (!opening_.disk->has_stopped() && !status.IsIncomplete()) {
         if (!status.ok()) return failed_to("drop", shard, status);
-        know(shard, Condition::as_stored);
+        note_drop(shard, {.is_changed = true});
         return success();
       }
     }
-    know(shard, Condition::hidden);
+    note_drop(shard, {Condition::hidden});
     return success();
   }
 
@@ -190,8 +196,8 @@ class RocksStateStore final : public StateStore {
   enum class Condition : std::uint8_t { as_stored, hidden, lost };
   struct Known {
     Condition condition = Condition::as_stored;
-    std::string mark{};              // the encoded mark that the database must have; empty for none
-    std::string unconfirmed_mark{};  // that of a failed write, which may have reached the disk anyway
+    std::optional<Starts> starts{};  // of the mark that the database must have
+    bool is_changed = false;         // since the database was opened
   };
 
   class Walk final : public StoreWalk {
@@ -323,11 +329,9 @@ class RocksStateStore final : public StateStore {
 
   // Once a compaction has failed to read a file, the database refuses all writes until it is reopened.
   rocksdb::Status commit(rocksdb::WriteBatch& batch) {
-    // No `memtable_insert_hint_per_batch`: RocksDB shares that hint between its skip lists of keys and of
-    // range deletions, so a batch that has both corrupts the memtable.
-    rocksdb::Status status = opening_.database->Write({}, &batch);
+    rocksdb::Status status = opening_.write(batch);
     if (status.IsCorruption() && !opening_.disk->has_stopped()) is_damaged_ = true;
-    if (!status.ok()) opening_.disk->stop(status);
+    if (!status.ok() && !status.IsIncomplete()) opening_.disk->stop(status);
     return status;
   }
 
@@ -397,26 +401,27 @@ class RocksStateStore final : public StateStore {
     find_losses();
   }
 
-  // A reopened database may be a new one, or lack the end of its write-ahead log. A checkpoint would make
-  // such a loss permanent. Requires: both mutexes are held.
+  // A reopened database lacks the old one's memtables, or may be a new one. A checkpoint would make such a
+  // loss permanent. The marks cannot reveal it, since two writes may have the same. Requires: both mutexes.
   void find_losses() {
     for (auto& [shard, known] : known_) {
-      if (known.condition != Condition::as_stored || known.mark.empty()) continue;
+      if (known.condition != Condition::as_stored) continue;
       std::string mark;
       const bool is_found =
           opening_.database != nullptr && opening_.database->Get({}, mark_key(shard), &mark).ok();
-      if (!is_found || (mark != known.mark && mark != known.unconfirmed_mark)) known = {Condition::lost};
+      if (known.is_changed || !is_found) known = {known.starts ? Condition::lost : Condition::hidden};
     }
   }
 
   Error cannot_write() const {
-    const std::string why = opening_.disk->has_stopped() ? opening_.disk->why() : refused_;
+    const std::string why = opening_.is_writable ? opening_.disk->why() : refused_;
     return error(ErrorCode::failed, "the state store in {} cannot be written: {}", options_.directory, why);
   }
 
-  void know(LogShard shard, Condition condition) {
+  // The data may have been found inconsistent, so it should not return after a kill.
+  void note_drop(LogShard shard, Known known) {
     const std::lock_guard lock(known_mutex_);
-    known_[shard] = {condition};
+    if (std::exchange(known_[shard], known).starts) flushes_.request();
   }
   Condition condition_of(LogShard shard) const {
     const std::lock_guard lock(known_mutex_);
@@ -447,6 +452,10 @@ class RocksStateStore final : public StateStore {
   std::map<LogShard, Known> known_;
   std::map<LogShard, bool> unreadable_;  // a read of these has failed; true if they were dropped since
   std::vector<Walk*> walks_;
+  FlushPacer flushes_{options_.flush_interval, [this] {
+                        const std::shared_lock lock(mutex_);
+                        return !opening_.takes_writes() || opening_.flush(FlushWait::none).ok();
+                      }};
 };
 
 }  // namespace

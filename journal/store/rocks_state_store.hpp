@@ -3,8 +3,9 @@
 // holds all durable shards of a host. ../FORMAT.md specifies the keys and values.
 //
 // Bounds: the block cache and the memtables share `cache_bytes`, and at most 256 files are open. RocksDB runs
-// two background threads, and writes no info log.
+// up to four background threads, and writes neither an info log nor a write-ahead log.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -13,11 +14,18 @@
 
 #include "journal/state_store.hpp"
 
+namespace rocksdb {
+class FileSystem;
+}
+
 namespace shoal::journal {
 
 struct StoreOptions {
   std::string directory;  // created if it is missing
   std::size_t cache_bytes = 64 * 1024 * 1024;
+  // A mark that names a new checkpoint is flushed within this time, together with those of all other shards.
+  std::chrono::milliseconds flush_interval{2'000};
+  std::shared_ptr<rocksdb::FileSystem> files{};  // null for the operating system's
 };
 
 // The condition in which the database was found.

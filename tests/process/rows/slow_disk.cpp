@@ -24,10 +24,10 @@ long delay_ms(const char* operation) {
   return delay;
 }
 
-void delay(const char* operation, int descriptor, const char* extension) {
+void delay(const char* operation, int descriptor) {
   std::error_code ignored;
   const auto file = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(descriptor), ignored);
-  if (file.extension() != extension || file.parent_path().filename() != "state-store") return;
+  if (file.extension() != ".sst" || file.parent_path().filename() != "state-store") return;
   for (long waited_ms = 0; waited_ms < delay_ms(operation); waited_ms += step_ms) ::poll(nullptr, 0, step_ms);
 }
 
@@ -37,17 +37,17 @@ void delay(const char* operation, int descriptor, const char* extension) {
 extern "C" {
 
 ssize_t pread(int descriptor, void* bytes, size_t size, off_t offset) {
-  delay("read", descriptor, ".sst");
+  delay("read", descriptor);
   return ::syscall(SYS_pread64, descriptor, bytes, size, offset);
 }
 
 ssize_t pread64(int descriptor, void* bytes, size_t size, off64_t offset) {
-  delay("read", descriptor, ".sst");
+  delay("read", descriptor);
   return ::syscall(SYS_pread64, descriptor, bytes, size, offset);
 }
 
 ssize_t write(int descriptor, const void* bytes, size_t size) {
-  delay("write", descriptor, ".log");
+  delay("write", descriptor);
   return ::syscall(SYS_write, descriptor, bytes, size);
 }
 }

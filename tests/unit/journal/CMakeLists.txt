@@ -20,5 +20,6 @@ shoal_test(unit_journal_kafka LABEL unit
            LINKS shoal_journal_kafka shoal_rdkafka)
 
 shoal_test(unit_state_store LABEL unit
-           SOURCES store/rocks_rows_test.cpp store/rocks_state_store_test.cpp store/store_sweeper_test.cpp
+           SOURCES store/rocks_crash_test.cpp store/rocks_rows_test.cpp store/rocks_state_store_test.cpp
+                   store/store_sweeper_test.cpp
            LINKS shoal_state_store PkgConfig::ROCKSDB)

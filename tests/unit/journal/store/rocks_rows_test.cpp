@@ -225,21 +225,21 @@ TEST_F(RocksRowsTest, FiltersPassAllStoredIdsAndFewOthers) {
   EXPECT_LT(passed("out"), 50);
 }
 
+// The lost write has the same mark as the one before it.
 TEST_F(RocksRowsTest, WritesThatAReopeningHasLostAreNotMissingRows) {
-  write({state("a", 1, "x")}, 4);
-  write({state("a", 1, "x")}, 4, next_shard_);
+  constexpr LogShard dropped{stored_shard.type, ShardId(5)};
+  for (const LogShard& shard : {stored_shard, next_shard_, dropped}) write({state("a", 1, "x")}, 5, shard);
   open();
-  EXPECT_EQ(through(next_shard_), 4U);
+  EXPECT_EQ(through(next_shard_), 5U);
+  files_->fails_syncs = true;
   write_rows({{key_, "value"}});
-  {
-    const FileSizeLimit limit(0);
-    EXPECT_FALSE(store_->write(stored_shard, {}, mark_at(6)));
-    for (const auto& log : files(".log")) std::filesystem::resize_file(log, 0);
-  }
+  ASSERT_TRUE(store_->drop(dropped));
+  fail_flush({stored_shard.type, ShardId(6)});
   EXPECT_FALSE(store_->read_row(stored_shard, key_).has_value());
   EXPECT_FALSE(store_->scan_rows(stored_shard, {"a", "z"}).has_value());
   EXPECT_TRUE(store_->may_have(stored_shard, "b"));
   EXPECT_EQ(bytes_of("a", next_shard_), "x");
+  EXPECT_EQ(bytes_of("a", dropped), "-");
 }
 
 }  // namespace

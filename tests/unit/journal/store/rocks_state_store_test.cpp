@@ -10,7 +10,6 @@
 #include <filesystem>
 #include <fstream>
 #include <random>
-#include <set>
 
 #include "journal/store/store_codec.hpp"
 #include "tests/unit/journal/store/rocks_store_fixture.hpp"
@@ -152,7 +151,8 @@ TEST_F(RocksStateStoreTest, AFlippedByteInAFileIsRefusedUntilTheShardIsDropped) 
 TEST_F(RocksStateStoreTest, WhereTheFlippedByteHidesWhoseItIsItIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
-  flip(settle(), 20);
+  store_.reset();
+  flip(files(".sst").front(), 20);
   expect_recreated("orruption");
 }
 
@@ -218,48 +218,20 @@ TEST_F(RocksStateStoreTest, WhereItCannotBeMadeItSaysSo) {
   EXPECT_THAT(opened.error().message, HasSubstr(directory_.string()));
 }
 
-// Each write raises all revisions by one, and the mark with them. The database's log is cut anywhere, as a
-// crash of the machine may.
-TEST_F(RocksStateStoreTest, OfAWriteThereIsAllOrNothing) {
-  open();
-  const std::string bytes(50, 'x');
-  for (std::uint64_t i = 1; i <= 5; ++i) write({state("a", i, bytes), state("b", i, bytes)}, i);
-  store_.reset();
-  const auto whole = root_ / "whole";
-  std::filesystem::copy(directory_, whole);
-  ASSERT_EQ(files(".log").size(), 1U);
-  const auto log = files(".log")[0];
-  std::set<std::uint64_t> seen;
-  for (std::uintmax_t cut = std::filesystem::file_size(log); cut > 60;
-       cut -= std::min<std::uintmax_t>(cut, 29)) {
-    std::filesystem::resize_file(log, cut);
-    ASSERT_EQ(open(), StoreBeginning::as_left) << message_;
-    const std::uint64_t mark = through();
-    seen.insert(mark);
-    const std::vector<std::string_view> asked = {"a", "b"};
-    const auto read = store_->read(stored_shard, asked);
-    ASSERT_TRUE(read) << read.error().message;
-    for (const auto& found : read.value()) {
-      EXPECT_EQ(found ? found->revision : 0, mark) << "cut at " << cut;
-    }
-    store_.reset();
-    std::filesystem::remove_all(directory_);
-    std::filesystem::copy(whole, directory_);
-  }
-  EXPECT_THAT(seen, ElementsAre(0, 1, 2, 3, 4, 5));
-}
-
-TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatIsPossible) {
+// The limit lets the flush write a part of its data.
+TEST_F(RocksStateStoreTest, AFullDiskLosesNothingAndWritesResumeAsSoonAsThatIsPossible) {
   open();
   constexpr LogShard other{TypeNumber(7), ShardId(4)};
-  write({state("a", 1, "x"), state("b", 1, "x"), state("c", 1, "x")}, 5);
+  std::string much(1024 * 1024, ' ');
+  std::ranges::generate(much, [random = std::mt19937(1)]() mutable { return static_cast<char>(random()); });
+  write({state("a", 1, "x"), state("b", 1, "x"), state("c", 1, much)}, 5);
   write({state("a", 1, "x")}, 5, other);
   auto walk = store_->walk(stored_shard);
   EXPECT_EQ(walk->next().value()->entity, "b");
-  const std::string much(1024 * 1024, 'x');
-  const std::vector<StoredState> states = {state("a", 2, much)};
+  const std::vector<StoredState> states = {state("a", 2, "y")};
   {
     const FileSizeLimit limit(64 * 1024);
+    EXPECT_THAT(fail_flush().message, HasSubstr("File too large"));
     for (int i = 0; i < 5; ++i) {
       const auto written = store_->write(stored_shard, {states}, mark_at(6));
       ASSERT_FALSE(written);
@@ -273,14 +245,46 @@ TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatI
     EXPECT_EQ(through(other), 0U);
     EXPECT_THAT(ids(other), IsEmpty());
   }
-  write({states[0]}, 6);
+  ASSERT_TRUE(comes_true([&] { return store_->write(stored_shard, {states}, mark_at(6)).has_value(); }));
   write({state("b", 1, "x")}, 7, other);
   EXPECT_THAT(remaining_ids(*walk), ElementsAre("a"));
   walk.reset();
   EXPECT_EQ(open(), StoreBeginning::as_left);
   EXPECT_EQ(through(), 6U);
-  EXPECT_EQ(bytes_of("a"), much);
+  EXPECT_EQ(bytes_of("a"), "y");
+  EXPECT_EQ(bytes_of("c"), much);
   EXPECT_THAT(ids(other), ElementsAre("b"));
+}
+
+TEST_F(RocksStateStoreTest, AFullDiskBlocksNeitherAWriterWithFullMemtablesNorTheStop) {
+  open();
+  write({state("a", 1, "x")}, 5);
+  open();
+  const std::string much(4 * 1024 * 1024, 'x');
+  {
+    const FileSizeLimit limit(0);
+    for (int i = 0; store_->write(stored_shard, {std::vector{state("a", 2, much)}}, mark_at(6)); ++i)
+      ASSERT_LT(i, 5);
+    EXPECT_EQ(bytes_of("a"), much);
+    store_.reset();
+  }
+  EXPECT_EQ(open(), StoreBeginning::as_left);
+  EXPECT_EQ(through(), 5U);
+  EXPECT_EQ(bytes_of("a"), "x");
+}
+
+TEST_F(RocksStateStoreTest, AWalkOutlastsAFailedSync) {
+  open();
+  write({state("a", 1, "x"), state("b", 1, "x"), state("c", 1, "x")}, 5);
+  open();
+  const auto walk = store_->walk(stored_shard);
+  EXPECT_EQ(walk->next().value()->entity, "b");
+  files_->fails_syncs = true;
+  fail_flush({TypeNumber(7), ShardId(4)});
+  EXPECT_EQ(walk->next().value()->entity, "c");
+  files_->fails_syncs = false;
+  write({}, 6);
+  EXPECT_THAT(remaining_ids(*walk), ElementsAre("a"));
 }
 
 // The database writes as it is opened, and a little more each time it has something in its log.
@@ -292,6 +296,9 @@ TEST_F(RocksStateStoreTest, ItOpensWhereverTheDiskRefusesToGoOn) {
     for (char& byte : bytes) byte = static_cast<char>(random());
     const std::uint64_t next = through() + 1;
     write({state("a", next, bytes), state("e" + std::to_string(next), next, bytes)}, next);
+    store_.reset();
+    put_in_log(state_key(stored_shard, "a"),
+               state_value(state_key(stored_shard, "a"), state("a", next, bytes)));
     {
       const FileSizeLimit limit(size);
       EXPECT_EQ(open(), StoreBeginning::as_left) << message_;
@@ -307,12 +314,13 @@ TEST_F(RocksStateStoreTest, ItOpensWhereverTheDiskRefusesToGoOn) {
 TEST_F(RocksStateStoreTest, OneThatIsDamagedMeanwhileSaysSoToTheOwnersOfItsShards) {
   open();
   write({state("a", 1, "x")}, 5);
-  {
-    const FileSizeLimit limit(0);
-    EXPECT_FALSE(store_->write(stored_shard, {}, mark_at(6)));
-    EXPECT_EQ(bytes_of("a"), "x");
-    std::filesystem::remove(directory_ / "CURRENT");
-  }
+  open();
+  EXPECT_EQ(through(), 5U);
+  files_->fails_syncs = true;
+  fail_flush({TypeNumber(7), ShardId(4)});
+  EXPECT_EQ(bytes_of("a"), "x");
+  std::filesystem::remove(directory_ / "CURRENT");
+  files_->fails_syncs = false;
   const auto written = store_->write(stored_shard, {}, mark_at(6));
   ASSERT_FALSE(written);
   EXPECT_EQ(written.error().code, ErrorCode::refused);

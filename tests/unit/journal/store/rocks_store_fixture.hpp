@@ -6,12 +6,15 @@
 #include <rocksdb/db.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
 
 #include "journal/store/rocks_state_store.hpp"
+#include "tests/unit/journal/store/volatile_files.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::journal::rocks_test {
 
@@ -28,15 +31,14 @@ class RocksStateStoreTest : public testing::Test {
     std::string name = (std::filesystem::temp_directory_path() / "shoal-store-XXXXXX").string();
     root_ = mkdtemp(name.data());
     directory_ = root_ / "state-store";
+    options_ = {directory_, 8 * 1024 * 1024, std::chrono::milliseconds(10), files_};
   }
   ~RocksStateStoreTest() override {
     store_.reset();
     std::filesystem::remove_all(root_);
   }
 
-  Result<OpenedStore> try_open() const {
-    return open_rocks_state_store({directory_.string(), 8 * 1024 * 1024});
-  }
+  Result<OpenedStore> try_open() const { return open_rocks_state_store(options_); }
   // Closes the one that is open.
   StoreBeginning open() {
     store_.reset();
@@ -79,27 +81,39 @@ class RocksStateStoreTest : public testing::Test {
   // Puts a value into the database past the store, which is closed for it and open afterwards.
   void plant(const std::string& key, const std::string& value) {
     store_.reset();
+    put_in_log(key, value);
+    EXPECT_EQ(open(), StoreBeginning::as_left);
+  }
+  // Leaves the value in a write-ahead log. Requires: the store is closed.
+  void put_in_log(const std::string& key, const std::string& value) const {
     rocksdb::DB* database = nullptr;
     ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
     EXPECT_TRUE(database->Put({}, key, value).ok());
     delete database;
-    EXPECT_EQ(open(), StoreBeginning::as_left);
   }
-  // Files of the database whose names end so.
+  // Files of the database whose names end so, the oldest first.
   std::vector<std::filesystem::path> files(const std::string& ending) const {
     std::vector<std::filesystem::path> files;
     for (const auto& entry : std::filesystem::directory_iterator(directory_)) {
       if (entry.path().string().ends_with(ending)) files.push_back(entry.path());
     }
+    std::ranges::sort(files);
     return files;
   }
-  // What was written stands in a file of blocks, as after some time. The store is closed.
+  // Closes the store, and returns the table that has the latest writes.
   std::filesystem::path settle() {
-    EXPECT_EQ(open(), StoreBeginning::as_left);  // a database that opens puts its log into such files
     store_.reset();
     const auto tables = files(".sst");
     EXPECT_FALSE(tables.empty());
     return tables.empty() ? std::filesystem::path() : tables.back();
+  }
+  // Writes until the store notices that a flush has failed or has to wait, and returns the error.
+  Error fail_flush(LogShard shard = stored_shard) {
+    Result<void> written = success();
+    StoreMark mark = mark_at(5);
+    mark.resume.begin = Sequence(++resume_begin_);
+    EXPECT_TRUE(comes_true([&] { return !(written = store_->write(shard, {}, mark)); }));
+    return written ? error(ErrorCode::failed, "no write has failed") : written.error();
   }
   static void flip(const std::filesystem::path& path, std::uintmax_t at) {
     std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
@@ -121,6 +135,9 @@ class RocksStateStoreTest : public testing::Test {
 
   std::filesystem::path root_;
   std::filesystem::path directory_;
+  std::shared_ptr<VolatileFiles> files_ = std::make_shared<VolatileFiles>();
+  StoreOptions options_;
+  std::uint64_t resume_begin_ = 0;
   std::unique_ptr<StateStore> store_;
   std::string message_;
 };
