@@ -29,6 +29,7 @@ struct LogSummary {
   std::uint32_t state_version = 0;
   std::uint32_t earlier_state_version = 0;
   bool is_checkpointing = false;  // that checkpoint has not ended
+  bool has_no_erasures = false;   // no entity has been erased since it began
   friend bool operator==(const LogSummary&, const LogSummary&) = default;
 };
 

@@ -68,7 +68,7 @@ void put_resume_point(Sink& sink, const ResumePoint& point) {
   sink.put(point.log.repeated_bytes);
   sink.put(point.log.state_version);
   sink.put(point.log.earlier_state_version);
-  sink.put(point.log.is_checkpointing ? 1U : 0U);
+  sink.put((point.log.is_checkpointing ? 1U : 0U) | (point.log.has_no_erasures ? 2U : 0U));
 }
 
 ResumePoint read_resume_point(FieldReader& fields) {
@@ -82,7 +82,9 @@ ResumePoint read_resume_point(FieldReader& fields) {
   point.log.repeated_bytes = fields.number();
   point.log.state_version = fields.number_of<std::uint32_t>();
   point.log.earlier_state_version = fields.number_of<std::uint32_t>();
-  point.log.is_checkpointing = fields.number() != 0;
+  const std::uint64_t flags = fields.number();
+  point.log.is_checkpointing = (flags & 1) != 0;
+  point.log.has_no_erasures = (flags & 2) != 0;
   return point;
 }
 

@@ -46,6 +46,7 @@ journal::LogSummary Checkpoint::summary() const {
 
 // Claims of former owners retain their files even if nothing was written. A checkpoint releases both.
 void Checkpoint::recovered() {
+  is_required_ = is_replaying_;
   const bool is_wanted = is_replaying_ || (has_former_owners_ && !is_resumed_ && !is_large());
   interval_bytes_ = is_wanted ? 0 : std::max(interval_bytes_min_, 2 * last_bytes_);
   if (std::exchange(is_replaying_, false)) earlier_bytes_ += needs_.log.repeated_bytes();
@@ -60,7 +61,17 @@ void Checkpoint::revoke() {
 }
 
 void Checkpoint::request() {
-  if (is_committed()) interval_bytes_ = 0;
+  if (!is_committed()) return;
+  interval_bytes_ = 0;
+  is_required_ = true;
+}
+
+// The log has the whole state, which bounds the harm of an estimate that is too high.
+void Checkpoint::postpone(std::size_t estimated_bytes) {
+  estimated_bytes = std::min(estimated_bytes, log_bytes());
+  if (2 * estimated_bytes <= growth_bytes()) return;
+  last_bytes_ = estimated_bytes;
+  interval_bytes_ = std::max(interval_bytes_min_, 2 * last_bytes_);
 }
 
 void Checkpoint::count_begin(journal::Sequence begin) {
@@ -78,6 +89,7 @@ void Checkpoint::count_end() {
 
 void Checkpoint::begin() {
   begin_ = needs_.log.next();
+  is_required_ = false;
   count_begin(*begin_);
   needs_.log.append_repeated(journal::CheckpointBegin{});
   needs_.tables.begin_checkpoint(writer(*begin_));

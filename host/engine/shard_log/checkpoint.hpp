@@ -36,6 +36,7 @@ class Checkpoint {
   void claimed(const journal::Claimed& outcome);
   // Called for each log record or fragment of a recovery, with its encoded size.
   void replayed(const journal::RecordHeader& header, std::size_t bytes);
+  void replayed_erasure() { needs_.log.note_erasure(); }
   // Called when a recovery starts at a light checkpoint, with the `summary` of that time.
   void resume(const journal::LogSummary& summary);
   journal::LogSummary summary() const;
@@ -45,10 +46,15 @@ class Checkpoint {
 
   // Whether the log has grown enough since the last checkpoint, counting what earlier owners of the log
   // wrote. The tells that this owner has logged count only a quarter, because replaying them runs no entity.
-  bool is_due() const {
-    return needs_.ownership.is_open() && !begin_ &&
-           needs_.log.new_bytes() - needs_.log.new_tell_bytes() / 4 * 3 >= interval_bytes_;
+  bool is_due() const { return needs_.ownership.is_open() && !begin_ && growth_bytes() >= interval_bytes_; }
+  // Whether a checkpoint that is due would serve only to shorten the log, and is worth an estimate. An
+  // erasure is complete only when the entity's log records are deleted.
+  bool may_postpone() const {
+    return !is_required_ && !needs_.log.has_erasures() && log_bytes() >= postponed_bytes_min;
   }
+  // Postpones the checkpoint until the log has grown by twice its estimated size.
+  // Requires: `may_postpone()`.
+  void postpone(std::size_t estimated_bytes);
   // Makes a checkpoint due regardless of the log's size. Does nothing while a checkpoint is under way or not
   // yet committed.
   void request();
@@ -58,7 +64,7 @@ class Checkpoint {
     if (last_bytes_ >= interval_bytes_min_) request();
   }
   std::size_t interval_bytes_min() const { return interval_bytes_min_; }
-  // The size of the last checkpoint, or of the checkpoint under way if that is already larger.
+  // The size of the last checkpoint, whether written or postponed, or of the one under way if that is larger.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 
   // Estimates what a new owner has to replay: everything from the start of the last complete checkpoint.
@@ -95,7 +101,9 @@ class Checkpoint {
 
  private:
   static constexpr std::size_t large_shard_intervals = 16;
+  static constexpr std::size_t postponed_bytes_min = 1024 * 1024;
 
+  std::size_t growth_bytes() const { return needs_.log.new_bytes() - needs_.log.new_tell_bytes() / 4 * 3; }
   bool is_unfinished() const { return begin_ || is_replaying_; }
   void count_begin(journal::Sequence begin);
   void count_end();
@@ -116,6 +124,7 @@ class Checkpoint {
   journal::Sequence light_begin_;
   std::size_t light_end_bytes_ = 0;  // LogAppender::total_bytes after the last light checkpoint
   bool is_replaying_ = false;        // the recovery has passed a checkpoint's start, but not its end
+  bool is_required_ = false;         // the next checkpoint must not be postponed
   bool is_resumed_ = false;
   bool has_former_owners_ = false;
 };

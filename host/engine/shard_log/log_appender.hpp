@@ -65,8 +65,13 @@ class LogAppender {
     new_bytes_ += write(body);
     for (const journal::TellBlock& block : journal::tells_sent_by(body))
       new_tell_bytes_ += block.tells.size();
+    if (!journal::erased_by(body).empty()) note_erasure();
     if (last_changes_ != nullptr) last_changes_->apply(body);
   }
+  // Called for each erasure that is replayed or appended.
+  void note_erasure() { has_erasures_ = true; }
+  // Whether an entity may have been erased since the latest checkpoint began.
+  bool has_erasures() const { return has_erasures_; }
   // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
   // `can_append(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
@@ -90,12 +95,14 @@ class LogAppender {
     to.repeated_bytes = repeated_bytes_;
     to.state_version = state_version_;
     to.earlier_state_version = checkpoint_end_ == 0 ? earlier_state_version_ : 0;
+    to.has_no_erasures = !has_erasures_;
   }
   void load(const journal::LogSummary& from) {
     new_bytes_ = from.new_bytes;
     repeated_bytes_ = from.repeated_bytes;
     state_version_ = from.state_version;
     earlier_state_version_ = from.earlier_state_version;
+    has_erasures_ = !from.has_no_erasures;
   }
 
   // Called for each log record that is replayed or appended.
@@ -119,6 +126,7 @@ class LogAppender {
     earlier_state_version_ = state_version();
     state_version_ = 0;
     checkpoint_end_ = 0;
+    has_erasures_ = false;
   }
   void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
   // Called when the shard loses ownership of its log, and with it the uncommitted log records.
@@ -176,6 +184,7 @@ class LogAppender {
   std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
   // The sequence number of that checkpoint's last log record; 0 until it ends.
   std::uint64_t checkpoint_end_ = 0;
+  bool has_erasures_ = false;
 };
 
 }  // namespace shoal::engine

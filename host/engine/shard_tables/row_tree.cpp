@@ -204,6 +204,8 @@ Row* RowTree::make(const RowView& row) {
   for (const std::string_view part : {row.entity, row.key, row.value})
     text = std::copy(part.begin(), part.end(), text);
   bytes_.add(bytes_of(row));
+  ++item_count_;
+  item_bytes_ += bytes_of(row);
   return made;
 }
 
@@ -211,6 +213,8 @@ void RowTree::free(Row* row) {
   if (index_ != nullptr && !row->flags.is_bound) index_->freeing(*row);
   if (last_found_ == row) last_found_ = nullptr;
   bytes_.remove(bytes_of(row->view()));
+  --item_count_;
+  item_bytes_ -= bytes_of(row->view());
   ::operator delete(row);
 }
 

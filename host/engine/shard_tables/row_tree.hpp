@@ -53,6 +53,10 @@ class RowTree {
   std::size_t bytes_of(const RowView& row) const {
     return bytes_beside_ + row.entity.size() + row.key.size() + row.value.size();
   }
+  // The mean size of an item's id, key and value.
+  std::size_t mean_item_bytes() const {
+    return item_count_ == 0 ? 0 : item_bytes_ / item_count_ - bytes_beside_;
+  }
 
  private:
   // An item has enough of the sort key that a search rarely reads a row other than the one that it finds.
@@ -73,6 +77,8 @@ class RowTree {
   std::size_t bytes_beside_;
   RowIndex* index_;
   BTree<Item> tree_;
+  std::size_t item_count_ = 0;
+  std::size_t item_bytes_ = 0;
   std::vector<std::string> collections_;  // those that have a number in abbreviations
   bool has_collision_ = false;            // whether two ids have had the same hash
   mutable Row* last_found_ = nullptr;     // saves an update its second search

@@ -12,6 +12,7 @@ constexpr std::size_t deleted_key_bytes_beside = 80;  // a node of the set, and 
 constexpr std::size_t write_back_rows_max = 8'192;
 constexpr std::size_t write_back_bytes_max = 1024 * 1024;
 constexpr std::size_t write_back_visits_max = 16'384;
+constexpr std::size_t checkpointed_row_bytes_beside = 4;  // three lengths and a due time
 
 RowPosition position_of(const Row& row) { return {std::string(row.entity()), std::string(row.key())}; }
 
@@ -34,6 +35,22 @@ void RowWriteBack::resume(std::span<const journal::RowCount> counts) {
   stored_.load(needs_.table, counts);
   needs_.counts.load(needs_.table, counts);
   has_holes_ = stored_.total() > 0;
+}
+
+// The rows in memory are the busy ones, and the first stored rows belong to few entities. Either may be
+// untypical, so the smaller mean counts.
+std::size_t RowWriteBack::estimate_bytes() const {
+  std::size_t mean_bytes = needs_.tree.mean_item_bytes();
+  if (has_holes_) {
+    const journal::ScannedRows found = needs_.store->scan({.from = table_begin(needs_.table),
+                                                           .to = table_end(needs_.table),
+                                                           .count_max = write_back_rows_max / 8,
+                                                           .bytes_max = write_back_bytes_max});
+    std::size_t bytes = 0;
+    for (const journal::StoredRow& row : found.rows) bytes += row.key.size() + row.value.size();
+    mean_bytes = std::min(mean_bytes, bytes / std::max<std::size_t>(found.rows.size(), 1));
+  }
+  return needs_.counts.total() * (mean_bytes + checkpointed_row_bytes_beside);
 }
 
 void RowWriteBack::delete_later(std::string key) {

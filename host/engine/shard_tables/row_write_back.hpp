@@ -43,6 +43,8 @@ class RowWriteBack {
   bool has_holes() const { return has_holes_; }
   // The rows that the store has after the last collected write.
   const RowCounts& stored() const { return stored_; }
+  // Estimates the size of all rows in a checkpoint. Waits for the store if the table has holes.
+  std::size_t estimate_bytes() const;
   // Whether the stored row with this key has been erased. `row` is the decoded key.
   bool is_obsolete(std::string_view stored_key, const RowView& row) const {
     return deleted_.contains(stored_key) || deleting_.contains(stored_key) || is_erasing(row.entity);

@@ -42,16 +42,15 @@ bool StoreReader::may_have(std::string_view id) const {
   return has_failed_ || store_->state_store().may_have(of_.shard, id) || store_->has_failed(of_);
 }
 
-std::vector<std::string> StoreReader::sample(std::size_t count) {
-  using Ids = std::vector<std::string>;
-  return read<Ids>([&](journal::StateStore& store) -> Result<Ids> {
-    Ids ids;
-    for (const auto walk = store.walk(of_.shard); ids.size() < count;) {
+StoreReader::Sample StoreReader::sample(std::size_t count) {
+  return read<Sample>([&](journal::StateStore& store) -> Result<Sample> {
+    Sample states;
+    for (const auto walk = store.walk(of_.shard); states.size() < count;) {
       SHOAL_TRY(state, walk->next());
       if (!state) break;
-      ids.push_back(std::move(state->entity));
+      states.emplace_back(std::move(state->entity), state->bytes.size());
     }
-    return ids;
+    return states;
   });
 }
 

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "host/engine/counters/turn_watch.hpp"
@@ -44,8 +45,9 @@ class StoreReader {
   std::optional<journal::ReadState> state(std::string_view id);
   // Does not wait for the disk. Returns false only if the entity has no stored state.
   bool may_have(std::string_view id) const;
-  // The ids of a few entities that have stored states.
-  std::vector<std::string> sample(std::size_t count);
+  // The ids and sizes of a few stored states, which the hash of the ids chooses.
+  using Sample = std::vector<std::pair<std::string, std::size_t>>;
+  Sample sample(std::size_t count);
 
  private:
   template <class Value, class Read>

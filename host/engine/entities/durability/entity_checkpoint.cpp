@@ -18,6 +18,14 @@ constexpr std::size_t free_block_bytes = 8;        // what skipping a free block
 constexpr std::size_t log_bytes_per_copy = 128;
 // Copies are negligible while they add at most this fraction to the time of the turns.
 constexpr std::size_t negligible_copies_divisor = 8;
+constexpr std::size_t sampled_states = 32;
+
+// The median, unlike the mean, is not raised by one huge state that happens to be in the sample.
+std::size_t median_snapshot_bytes(std::vector<std::size_t> sizes) {
+  if (sizes.empty()) return 0;
+  std::sort(sizes.begin(), sizes.end());
+  return sizes[(sizes.size() - 1) / 2] + snapshot_bytes_beside;
+}
 
 }  // namespace
 
@@ -28,6 +36,9 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
     return false;
   // Erasures add little to the log, so they alone would never free the space of the erased entities.
   if (2 * state_count() < progress_.state_count_max) journal.checkpoint().request_smaller();
+  if (journal.checkpoint().is_due() && journal.checkpoint().may_postpone())
+    journal.checkpoint().postpone(estimate_bytes());
+  if (journal.store().has_failed()) return false;
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
     journal.crashes().append_to_checkpoint();
@@ -59,6 +70,33 @@ std::size_t EntityCheckpoint::state_count() const {
   const StoredStates& stored = states_.ledger();
   if (!stored.has_store()) return entities_.size() + stored.size();
   return std::max<std::size_t>(stored.stored_count(), progress_.target == Target::log ? entities_.size() : 0);
+}
+
+// Estimates the size of a checkpoint from the numbers of states and rows, and from samples of their sizes.
+std::size_t EntityCheckpoint::estimate_bytes() const {
+  const StoredStates& ledger = states_.ledger();
+  std::vector<std::size_t> active;  // of the entities that the ledger does not count
+  const std::uint32_t stride = entities_.block_count() / sampled_states + 1;
+  for (std::uint32_t block = stride - 1; block < entities_.block_count(); block += stride) {
+    Entity* entity = entities_.in_block(block);
+    if (entity == nullptr || !entities_.is_active(*entity)) continue;
+    const DurableState& state = ShardEntities::durable(*entity);
+    if (state.revision > 0 && (state.is_uncounted || !ledger.has_store()))
+      active.push_back(entity->id().size() + state.state_bytes);
+  }
+  const std::size_t inactive_count = ledger.has_store() ? ledger.stored_count() : ledger.size();
+  std::vector<std::size_t> inactive;
+  if (2 * ledger.size() >= inactive_count) {
+    for (const std::string& id : ledger.ids(sampled_states))
+      inactive.push_back(id.size() + ledger.peek(id, hash_of(id))->bytes.size());
+  } else {
+    for (const auto& [id, size] : context_.journal->store().sample(sampled_states))
+      inactive.push_back(id.size() + size);
+  }
+  std::size_t bytes = active.size() * stride * median_snapshot_bytes(active) +
+                      inactive_count * median_snapshot_bytes(inactive);
+  for (const RowWriteBack* table : context_.journal->tables().write_backs()) bytes += table->estimate_bytes();
+  return bytes;
 }
 
 void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {

@@ -80,6 +80,7 @@ class EntityCheckpoint {
 
   void begin_pass(const Check* check);
   std::size_t state_count() const;
+  std::size_t estimate_bytes() const;
   void append_entities(std::size_t bytes, const Check* check);
   bool append_inactive(std::size_t bytes, const Check* check);
   void append_chunk(const Check* check);

@@ -57,7 +57,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record) {
 void Recovery::replay_entities(Turn& turn, const journal::Record& record) {
   if (!context_.is_open()) states_.note_replayed(record.header);
   if (states_.is_resumed() && !std::exchange(is_sampled_, true)) [[unlikely]] {
-    for (const std::string& id : context_.journal->store().sample(placement_sample_size)) check_placement(id);
+    for (const auto& [id, size] : context_.journal->store().sample(placement_sample_size))
+      check_placement(id);
   }
   if (context_.journal->has_read_ahead()) replay_checkpoint(record);
   for (const std::string_view id : journal::erased_by(record.body)) replay_erasure(id, record);
@@ -146,6 +147,7 @@ void Recovery::replay_snapshot(journal::StoredState state) {
 // the successor's whole history.
 void Recovery::replay_erasure(std::string_view id, const journal::Record& record) {
   const std::uint64_t hash = hash_of(id);
+  if (!context_.is_open()) context_.journal->checkpoint().replayed_erasure();
   if (states_.is_in_stored_checkpoint(record)) return states_.ledger().note_not_in_store(id);
   if (context_.is_open() && !reloads_.includes(id)) return;
   if (context_.is_open()) {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "host/base/hash_index.hpp"
+#include "host/engine/entities/memory/id_filter.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
 namespace shoal::engine {
@@ -30,6 +31,12 @@ class IdSet {
   void prefetch(std::uint64_t hash) const { index_.prefetch(hash); }
   std::size_t size() const { return index_.size(); }
   std::size_t bytes() const { return index_.bytes(); }
+  // Returns a filter of these ids that takes half as much memory, and so has room for ten times as many.
+  IdFilter to_filter() const {
+    IdFilter filter(bytes() / 2);
+    index_.for_each({0, std::uint64_t{1} << 32}, [&filter](std::uint32_t tag, Value) { filter.add(tag); });
+    return filter;
+  }
 
  private:
   // A fingerprint in two halves, so that a cell of the index has no padding. Zero marks an empty cell.

@@ -39,7 +39,9 @@ journal::ReadFrom InactiveStates::choose_start(const journal::StoreMark& mark) {
 journal::ReadFrom InactiveStates::find_start() {
   if (!stored_.has_store()) return {};
   const auto mark = context_.shared_state->store->state_store().mark(context_.journal->log_shard());
-  return choose_start(mark && mark.value() ? *mark.value() : journal::StoreMark{});
+  const bool has_mark = mark && mark.value();
+  needed_epoch_ = has_mark ? std::optional(mark.value()->epoch) : std::nullopt;
+  return choose_start(has_mark ? *mark.value() : journal::StoreMark{});
 }
 
 void InactiveStates::open_store(const journal::Claimed& outcome) {
@@ -112,9 +114,10 @@ void InactiveStates::check_start(const journal::RecordHeader& first) {
 
 std::optional<journal::ReadState> InactiveStates::read_now(std::string_view id, std::uint64_t hash) const {
   // A store that is as it was left may have states whose ids the recovery has not passed yet.
-  const bool may_have = stored_.knows_ids() && !(is_store_as_left_ && !context_.is_open())
-                            ? stored_.may_be_in_store(id, hash)
-                            : stored_.has_store() && !stored_.peek(id, hash);
+  const bool may_have =
+      stored_.knows_ids() && !(is_store_as_left_ && !context_.is_open())
+          ? stored_.may_be_in_store(id, hash)
+          : stored_.has_store() && !stored_.is_filtered_out(hash) && !stored_.peek(id, hash);
   return may_have ? context_.journal->store().state(id) : std::nullopt;
 }
 
@@ -122,7 +125,9 @@ std::optional<journal::ReadState> InactiveStates::read_now(std::string_view id, 
 void InactiveStates::forget_ids() {
   const bool may_be_emptied =
       (is_start_unchecked_ && !context_.is_open()) || is_store_outdated_ || written_ < emptying_write_;
-  if (!is_store_open() || !stored_.knows_ids() || may_be_emptied) return;
+  if (!stored_.knows_ids()) return stored_.drop_filter();
+  if (!is_store_open() || may_be_emptied) return;
+  if (context_.is_open() || !is_store_as_left_) stored_.filter_ids();
   stored_.forget_ids(
       context_.journal->store(),
       std::max<std::size_t>(stored_.stored_count(), is_store_as_left_ ? found_mark_.state_count : 0));

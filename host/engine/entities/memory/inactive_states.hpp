@@ -35,6 +35,8 @@ class InactiveStates {
   // Returns where a claim or a read-ahead may start to read the log, judging by the store's mark, which
   // nothing has validated yet. Waits for the store.
   journal::ReadFrom find_start();
+  // The oldest epoch that a claim must report, so that this mark can be validated.
+  journal::Epoch oldest_needed_epoch() const { return needed_epoch_.value_or(journal::Epoch{UINT64_MAX}); }
   // Called when the shard has taken ownership of its log. The log is read only after the store has reported
   // whether the store's content is still valid.
   void open_store(const journal::Claimed& outcome);
@@ -81,7 +83,8 @@ class InactiveStates {
   }
   // Returns the entity's state if only the store has it. Waits for the store.
   std::optional<journal::ReadState> read_now(std::string_view id, std::uint64_t hash) const;
-  // Frees the set of stored ids, if the store can answer in its place.
+  // Replaces the set of stored ids with a filter, and at the next call frees that too. Does nothing unless
+  // the store can answer in their place.
   void forget_ids();
   // Whether the store already has the states that a replayed log record contains, or newer states.
   bool is_in_stored_checkpoint(const journal::Record& record) const;
@@ -175,6 +178,7 @@ class InactiveStates {
   std::uint64_t emptying_write_ = 0;
   journal::Sequence replayed_;
   journal::ResumePoint start_;  // from which the log has been requested; may be unset
+  std::optional<journal::Epoch> needed_epoch_;
   std::optional<EndedLight> ended_light_;
   std::optional<RowsWrite> rows_write_;
   journal::StoreMark mark_;        // the mark for the next write

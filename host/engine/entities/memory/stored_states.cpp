@@ -86,6 +86,8 @@ StoredStates::Entry& StoredStates::assign(const journal::StoredState& state, std
     ++erasures_;
   } else if (!is_listed && knows_ids()) {
     ids_.add(state.entity, hash);
+  } else if (filter_) {
+    filter_->add(static_cast<std::uint32_t>(hash >> 32));
   }
   return *entry;
 }
@@ -214,6 +216,7 @@ void StoredStates::clear() {
   writes_.clear();
   unstamped_.clear();
   ids_ = {};
+  filter_.reset();
   reader_ = nullptr;
   erased_.reset();
   tracked_.reset();

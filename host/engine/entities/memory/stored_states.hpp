@@ -11,7 +11,7 @@
 // An instance is owned by the shard and used only on the shard's lane. It uses memory for the unwritten
 // states, which the lane limits by watching its backlogs, and 15 to 35 bytes for each remembered id. An
 // unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes. Only
-// `clear`, `ids` and `for_each` take time in proportion to the number of states.
+// `clear`, `ids`, `filter_ids` and `for_each` take time in proportion to the number of states.
 
 #include <cstddef>
 #include <cstdint>
@@ -60,7 +60,15 @@ class StoredStates {
   std::size_t size() const { return index_.size(); }
   // The memory used by the states in memory and by the set of stored ids.
   std::size_t bytes() const { return bytes_ + id_bytes(); }
-  std::size_t id_bytes() const { return ids_.bytes(); }
+  std::size_t id_bytes() const { return ids_.bytes() + (filter_ ? filter_->bytes() : 0); }
+  // Keeps a filter of the stored ids, which saves most questions to the store after `forget_ids`.
+  // Requires: `knows_ids()`, and the store has no other ids.
+  void filter_ids() { filter_ = ids_.to_filter(); }
+  void drop_filter() { filter_.reset(); }
+  // Whether the filter shows that the store has no state for the id with this hash.
+  bool is_filtered_out(std::uint64_t hash) const {
+    return filter_ && !filter_->may_have(static_cast<std::uint32_t>(hash >> 32));
+  }
   // Frees the set of stored ids, and asks `store`, which must outlive this object, from now on. `count` is an
   // estimate of the stored states.
   void forget_ids(StoreReader& store, std::size_t count) {
@@ -116,7 +124,7 @@ class StoredStates {
   // Does not wait. Unless `knows_ids`, it may wrongly return true, and two calls may disagree.
   bool may_be_in_store(std::string_view id, std::uint64_t hash) const {
     return has_store() && entry_of(id, hash) == nullptr &&
-           (knows_ids() ? ids_.has(id, hash) : reader_->may_have(id));
+           (knows_ids() ? ids_.has(id, hash) : !is_filtered_out(hash) && reader_->may_have(id));
   }
   // Note that the store has a state for this entity, or has none.
   void note_in_store(std::string_view id) {
@@ -216,6 +224,7 @@ class StoredStates {
   std::vector<Write> writes_;
   HashIndex<Entry*> index_;
   IdSet ids_;
+  std::optional<IdFilter> filter_;
   StoreReader* reader_ = nullptr;  // replaces `ids_` unless it is null
   std::size_t count_ = 0;
   std::uint64_t erasures_ = 0;

@@ -130,6 +130,48 @@ TEST_F(RecoveredCheckpointTest, AResumedRecoveryCountsLikeAWholeOne) {
   expect_due_after(2 * 200 - 30);
 }
 
+constexpr std::size_t long_log_bytes = 2'000'000;
+
+TEST_F(RecoveredCheckpointTest, APostponedOneStaysPostponedAfterARestart) {
+  replay({{turn, long_log_bytes}});
+  recovered_.recovered();
+  recovered_.postpone(long_log_bytes / 2);
+  ASSERT_TRUE(recovered_.is_due() && recovered_.may_postpone());
+  recovered_.postpone(100 * long_log_bytes);  // the log cannot hold that much
+  const journal::LogSummary summary = recovered_.summary();
+  recovered_.revoke();
+  recovered_.resume(summary);
+  recovered_.recovered();
+  expect_due_after(long_log_bytes);
+  EXPECT_TRUE(recovered_.may_postpone());
+}
+
+TEST_F(RecoveredCheckpointTest, NoneIsPostponedAfterAnErasureEvenAcrossARestart) {
+  replay({{turn, long_log_bytes}});
+  const std::array<std::string_view, 1> erased{"a"};
+  journal::States record;
+  record.effects.erased = erased;
+  appender_.append(record);
+  const journal::LogSummary summary = recovered_.summary();
+  recovered_.revoke();
+  recovered_.resume(summary);
+  recovered_.recovered();
+  EXPECT_FALSE(recovered_.may_postpone());
+  recovered_.begin();
+  ASSERT_TRUE(recovered_.try_end());
+  appender_.replayed(long_log_bytes);
+  EXPECT_TRUE(recovered_.may_postpone());
+}
+
+TEST_F(RecoveredCheckpointTest, NeitherAnUnfinishedNorARequestedOneIsPostponed) {
+  replay({{turn, long_log_bytes}});
+  recovered_.request();
+  EXPECT_FALSE(recovered_.may_postpone());
+  replay({{checkpoint_begin, 0}});
+  recovered_.recovered();
+  EXPECT_FALSE(recovered_.may_postpone());
+}
+
 TEST_F(CheckpointTest, ALightOneOmitsRowsAndRemindersAndCountsAsGrowth) {
   tables_.rows.put("a", "key", "value");
   tables_.reminders.apply("a", {"wake", 50, ""});

@@ -92,6 +92,50 @@ TEST_F(LargeEntityCheckpoint, NewEntitiesDoNotProlongIt) {
   EXPECT_EQ(log.snapshots.size(), active);
 }
 
+// Each test gives the shard about as much state as the log has.
+struct GrowingShard : testing::Test, FakeLife {
+  static constexpr std::size_t count = 5'000;
+
+  GrowingShard() : FakeLife(ShardKind::durable) {}
+  void expect_checkpoint_at_twice_the_state() {
+    Checkpoint& due = context.journal->checkpoint();
+    for (const bool begins : {false, true}) {
+      due.replayed({}, count * value.size() * (begins ? 2 : 1));
+      ASSERT_TRUE(due.is_due());
+      checkpoint.write(100);
+      EXPECT_EQ(due.is_under_way(), begins);
+    }
+  }
+
+  const std::string value = std::string(1'000, 'x');
+  EntityCheckpoint checkpoint{context, entities, states, unrecovered, reloads, snapshots};
+};
+
+TEST_F(GrowingShard, ActiveEntitiesPostponeACheckpointButAHugeOneCountsLikeTheOthers) {
+  for (std::size_t number = 0; number < count; ++number) {
+    DurableState& state = ShardEntities::durable(make(std::to_string(number)));
+    state.is_uncounted = true;
+    state.state_bytes = number < count / 10 ? 1'000'000 : 1'000;
+  }
+  expect_checkpoint_at_twice_the_state();
+}
+
+TEST_F(GrowingShard, StoredStatesPostponeACheckpoint) {
+  for (std::size_t number = 0; number < count; ++number) {
+    const std::string id = std::to_string(number);
+    const journal::StoredState stored{id, 1, 1, value};
+    ASSERT_TRUE(store.content.write(context.journal->log_shard(), {{&stored, 1}}, {}));
+    states.ledger().note_in_store(id);
+  }
+  expect_checkpoint_at_twice_the_state();
+}
+
+TEST_F(GrowingShard, RowsPostponeACheckpoint) {
+  for (std::size_t number = 0; number < count; ++number)
+    context.journal->rows().put("a", std::to_string(number), value);
+  expect_checkpoint_at_twice_the_state();
+}
+
 // The scan has seen "a", and has missed "b". Both are erased after the checkpoint has begun.
 TEST_F(EntityCheckpointPart, EntitiesThatAreErasedDuringTheScanAreNeitherWrittenNorMissed) {
   for (const char* id : {"a", "b", "c"}) states.ledger().note_in_store(id);

@@ -57,6 +57,45 @@ TEST_F(RecoveryPart, AnUnknownEventStopsItsEntityAndAForeignIdIsNamed) {
   EXPECT_TRUE(recovery.misplaced().starts_with("this shard holds the state of entity -b"));
 }
 
+TEST_F(RecoveryPart, WithoutItsIdsAShardReadsOnlyTheSnapshotsThatItMayHaveStored) {
+  states.store_opened(std::nullopt);
+  const auto replay_snapshots = [this](int first, int end) {
+    for (int number = first; number < end; ++number)
+      recovery.replay(turn, {{}, journal::Snapshot{{std::to_string(number), 1, 1, "old"}, {}}});
+  };
+  const auto store_all = [this] {
+    count_log();
+    states.write();
+    states.written(store.writes.back().number);
+  };
+  replay_snapshots(0, 500);
+  const journal::StoredState newer[] = {{"before", 2, 1, "new"}, {"after", 2, 1, "new"}};
+  ASSERT_TRUE(store.content.write(context.journal->log_shard(), {newer}, {}));
+  recovery.replay(turn, {{}, journal::States{{&newer[0], 1}, {}}});
+  store_all();
+  states.forget_ids();
+  ASSERT_FALSE(states.ledger().knows_ids());
+  recovery.replay(turn, {{}, journal::States{{&newer[1], 1}, {}}});
+  store_all();
+  replay_snapshots(500, 2'500);
+  EXPECT_LT(store.content.reads, 50U);
+  for (const char* id : {"before", "after"}) {
+    recovery.replay(turn, {{}, journal::Snapshot{{id, 1, 1, "old"}, {}}});
+    EXPECT_EQ(states.ledger().find(id), nullptr) << id;
+  }
+  const std::size_t with_filter = states.ledger().id_bytes();
+  states.forget_ids();
+  EXPECT_LT(states.ledger().id_bytes(), with_filter);
+}
+
+TEST_F(RecoveryPart, AnErasureInTheLogIsNoted) {
+  const std::string_view erased[] = {"a"};
+  journal::States record;
+  record.effects.erased = erased;
+  recovery.replay(turn, {{}, record});
+  EXPECT_TRUE(context.journal->log().has_erasures());
+}
+
 struct ResumedRecoveryPart : RecoveryPart {
   ResumedRecoveryPart() {
     journal::StoreMark mark;
