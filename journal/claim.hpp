@@ -52,6 +52,9 @@ struct ClaimRequest {
   std::optional<Decision> decision;
   std::uint32_t lease_ms = 0;  // the lease of the claiming owner
   std::string bookmark{};      // where the claim's scan may start (read_from.hpp)
+  // The scan may also skip to a bookmark that it finds in the log, if Claimed still lists the epochs from
+  // this one on.
+  Epoch oldest_needed{};
 };
 
 }  // namespace shoal::journal

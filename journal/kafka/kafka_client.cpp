@@ -28,6 +28,7 @@ constexpr std::size_t fetched_at_once = 64;
 constexpr int deletions_at_once = 16;
 constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
+constexpr const char* bookmark_header = "bookmark";
 
 // The tag is passed to librdkafka with the message, and is returned with the delivery report.
 void* delivery_tag_of(KafkaPlace place, KafkaTicket ticket) {
@@ -87,7 +88,7 @@ struct KafkaClient::State {
   void request_deletions();
   bool serve_answers();
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
-  Offset start_of(const Place& place) const;
+  std::pair<Offset, Offset> bounds_of(const Place& place) const;
   bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
   void hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events);
   void warn(const std::string& text) const { options.log(KafkaLogLevel::warning, text); }
@@ -129,6 +130,7 @@ struct KafkaClient::State {
   std::chrono::steady_clock::time_point unpolled_since;  // the current poll's events are no older
   std::uint64_t uses = 0;
   std::vector<KafkaPlace> fetching;
+  const rd_kafka_message_t* delivering = nullptr;
   std::atomic<bool> has_more{false};                                  // since the last poll
   std::atomic<std::chrono::steady_clock::time_point> signalled_at{};  // when `has_more` was set
 };
@@ -184,7 +186,7 @@ KafkaPlace KafkaClient::open(const std::string& type, ShardId shard) {
 
 // If another producer cannot be created, because the process lacks threads, the last one serves instead.
 bool KafkaClient::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-                          std::string_view message) {
+                          std::string_view message, std::string_view bookmark) {
   while (producer.value >= state_->producers.size() && state_->add_producer()) continue;
   State::Producer& own =
       state_->producers[std::min<std::size_t>(producer.value, state_->producers.size() - 1)];
@@ -192,14 +194,16 @@ bool KafkaClient::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket 
   KafkaTopicHandle& topic = own.topics[at.topic];
   if (!topic) topic.reset(rd_kafka_topic_new(own.client.get(), at.topic.c_str(), nullptr));
   const std::string_view key = kafka_key_of(message);
-  const int failed =
-      rd_kafka_produce(topic.get(), at.partition, RD_KAFKA_MSG_F_COPY, const_cast<char*>(message.data()),
-                       message.size(), key.data(), key.size(), delivery_tag_of(place, ticket));
-  if (failed == 0) {
+  const rd_kafka_resp_err_t code = rd_kafka_producev(
+      own.client.get(), RD_KAFKA_VTYPE_RKT, topic.get(), RD_KAFKA_VTYPE_PARTITION, at.partition,
+      RD_KAFKA_VTYPE_MSGFLAGS, int{RD_KAFKA_MSG_F_COPY}, RD_KAFKA_VTYPE_VALUE, message.data(), message.size(),
+      RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_OPAQUE, delivery_tag_of(place, ticket),
+      bookmark.empty() ? RD_KAFKA_VTYPE_END : RD_KAFKA_VTYPE_HEADER, bookmark_header, bookmark.data(),
+      std::ssize(bookmark), RD_KAFKA_VTYPE_END);
+  if (code == RD_KAFKA_RESP_ERR_NO_ERROR) {
     if (state_->under_way++ == 0) state_->waits_since = std::chrono::steady_clock::now();
     return true;
   }
-  const rd_kafka_resp_err_t code = rd_kafka_last_error();
   if (code == RD_KAFKA_RESP_ERR__QUEUE_FULL) return false;
   state_->refused.push_back({place, ticket, message.size(), code});
   state_->signal_more();
@@ -356,11 +360,9 @@ void KafkaClient::State::check_stalls() {
   auto wait = fetch_wait_short;
   for (const KafkaPlace place : fetching) {
     Place& at = places[place.value];
-    std::int64_t start = RD_KAFKA_OFFSET_INVALID;
-    std::int64_t end = RD_KAFKA_OFFSET_INVALID;
-    rd_kafka_get_watermark_offsets(consumer.get(), at.topic.c_str(), at.partition, &start, &end);
-    const Offset position = std::max(at.fetch->next.value_or(Offset(start)), at.fetch->end);
-    const auto state = position.value >= end ? at_end : at.fetch->is_held ? supplied : starved;
+    const auto [start, end] = bounds_of(at);
+    const Offset position = std::max(at.fetch->next.value_or(start), at.fetch->end);
+    const auto state = position >= end ? at_end : at.fetch->is_held ? supplied : starved;
     if (at.fetch->stall.check(state, position, now)) wait = fetch_wait_long;
   }
   if (wait != fetch_wait_of(consumer.get())) set_fetch_wait(consumer.get(), wait);
@@ -368,22 +370,40 @@ void KafkaClient::State::check_stalls() {
 
 void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events) {
   if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return events.fetched(place, Offset(message.offset),
-                          {static_cast<const char*>(message.payload), message.len});
+    delivering = &message;
+    events.fetched(place, Offset(message.offset), {static_cast<const char*>(message.payload), message.len});
+    delivering = nullptr;
+    return;
   }
   if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return events.fetched_all(place);
   events.fetch_failed(place, named(places[place.value]) + ": " + rd_kafka_message_errstr(&message) +
                                  missing_acl(message.err, "Read"));
 }
 
-Offset KafkaClient::State::start_of(const Place& place) const {
+std::pair<Offset, Offset> KafkaClient::State::bounds_of(const Place& place) const {
   std::int64_t start = RD_KAFKA_OFFSET_INVALID;
   std::int64_t end = RD_KAFKA_OFFSET_INVALID;
   rd_kafka_get_watermark_offsets(consumer.get(), place.topic.c_str(), place.partition, &start, &end);
-  return Offset(start);
+  return {Offset(start), Offset(end)};
 }
 
-Offset KafkaClient::start_of(KafkaPlace place) const { return state_->start_of(state_->places[place.value]); }
+Offset KafkaClient::start_of(KafkaPlace place) const {
+  return state_->bounds_of(state_->places[place.value]).first;
+}
+
+Offset KafkaClient::end_of(KafkaPlace place) const {
+  return state_->bounds_of(state_->places[place.value]).second;
+}
+
+std::string_view KafkaClient::fetched_bookmark() const {
+  rd_kafka_headers_t* headers = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  if (state_->delivering != nullptr &&
+      rd_kafka_message_headers(state_->delivering, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR)
+    rd_kafka_header_get_last(headers, bookmark_header, &value, &size);
+  return {static_cast<const char*>(value), size};
+}
 
 // Whether the fetch's next offset has no record although it has not been deleted, because it holds another
 // producer's transaction marker. The response that delivered the message has also updated the log's start
@@ -391,7 +411,7 @@ Offset KafkaClient::start_of(KafkaPlace place) const { return state_->start_of(s
 bool KafkaClient::State::is_in_gap(const Place& place, const rd_kafka_message_t& message) const {
   const std::optional<Offset> next = place.fetch->next;
   if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR || !next || message.offset <= next->value) return false;
-  const Offset start = start_of(place);
+  const Offset start = bounds_of(place).first;
   return start.value >= 0 && start <= *next;
 }
 

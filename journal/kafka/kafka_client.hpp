@@ -27,13 +27,15 @@ class KafkaClient final : public KafkaTopics {
   KafkaClient& operator=(const KafkaClient&) = delete;
 
   KafkaPlace open(const std::string& type, ShardId shard) override;
-  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-               std::string_view message) override;
+  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket, std::string_view message,
+               std::string_view bookmark) override;
   void fetch(KafkaPlace place, std::optional<Offset> from) override;
   void stop(KafkaPlace place) override;
   void hold(KafkaPlace place) override;
   void resume(KafkaPlace place) override;
   Offset start_of(KafkaPlace place) const override;
+  Offset end_of(KafkaPlace place) const override;
+  std::string_view fetched_bookmark() const override;
   void delete_before(KafkaPlace place, Offset offset) override;
   bool poll(KafkaEvents& events) override;
 

@@ -14,6 +14,9 @@ namespace {
 
 constexpr const char* claim_is_missing = "its claim was acknowledged but is missing from its topic";
 constexpr std::size_t spare_max = 16;
+// Each large message has a bookmark, and so has one among this many small ones.
+constexpr std::int64_t bookmark_interval = 4;
+constexpr std::size_t bookmarked_bytes_min = 4096;
 
 }  // namespace
 
@@ -115,6 +118,29 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
     extent_ = std::move(extent).value();
   }
   own();
+}
+
+// The read that follows the claim fetches the log anyway, so a long one is not scanned too. A claim tries
+// that only once.
+void KafkaShard::count_scanned(std::size_t bytes) {
+  if (phase_ != Phase::scanning || chain_.is_resumed() || !chain_.next_offset()) return;
+  if (request_.oldest_needed == Epoch{} || scanned_bytes_ >= shared_.options.scanned_bytes_max) return;
+  if ((scanned_bytes_ += bytes) < shared_.options.scanned_bytes_max) return;
+  const Offset tail(shared_.topics.end_of(place_).value - bookmark_interval);
+  if (tail.value <= chain_.next_offset()->value + bookmark_interval) return;
+  seeks_bookmark_ = true;
+  shared_.topics.stop(place_);
+  shared_.topics.fetch(place_, tail);
+}
+
+// A bookmark describes only committed messages, so it holds even if the message beside it is void.
+void KafkaShard::take_for_skip() {
+  unverified_ = KafkaChain::resume(journal_, shard_, shared_.topics.fetched_bookmark());
+  if (!unverified_) return;
+  if (unverified_->owner()->epoch > request_.oldest_needed) return fetch_without_bookmark();
+  seeks_bookmark_ = false;
+  shared_.topics.stop(place_);
+  shared_.topics.fetch(place_, unverified_->anchor());
 }
 
 void KafkaShard::claim_written(const KafkaWritten& outcome) {
@@ -222,7 +248,11 @@ void KafkaShard::send() {
     // Readers rely on an epoch not beginning with a gap (KafkaChain::disproves_base).
     if (!in_flight_.empty() && committed_ < chain_.epochs().back().first) return;
     Message& message = ready_.front();
-    if (!shared_.topics.produce(shared_.windows.producer_of(place_), place_, message.ticket, message.bytes)) {
+    const bool has_bookmark =
+        phase_ == Phase::owned && (message.bytes.size() >= bookmarked_bytes_min ||
+                                   chain_.next_offset()->value % bookmark_interval == 0);
+    if (!shared_.topics.produce(shared_.windows.producer_of(place_), place_, message.ticket, message.bytes,
+                                has_bookmark ? chain_.bookmark() : "")) {
       shared_.is_blocked = true;
       return;
     }
@@ -517,6 +547,7 @@ void KafkaShard::take_anchor(Offset offset, const KafkaHead& head) {
 
 void KafkaShard::fetch_without_bookmark() {
   unverified_.reset();
+  seeks_bookmark_ = false;
   if (!reading_) chain_ = KafkaChain(journal_, shard_);
   shared_.topics.stop(place_);
   shared_.topics.fetch(place_, reading_ ? std::optional(reading_->expected) : std::nullopt);
@@ -538,8 +569,12 @@ void KafkaShard::fetched(Offset offset, std::string_view bytes) {
     return fetch_failed(fmt::format("offset {} of its topic: {}", offset.value, message.error().message));
   }
   if (unverified_) return take_anchor(offset, message.value().head);
+  if (seeks_bookmark_) return take_for_skip();
   if (message.value().head.kind == KafkaMessageKind::foreign) report_foreign(offset);
-  if (fetching_ == Fetching::claim) return take_for_claim(offset, message.value());
+  if (fetching_ == Fetching::claim) {
+    take_for_claim(offset, message.value());
+    return count_scanned(bytes.size());
+  }
   if (fetching_ == Fetching::read_back) return take_for_read_back(offset, message.value());
   if (fetching_ == Fetching::peek) return take_for_peek(offset, message.value());
   take_for_read(offset, message.value());
@@ -551,7 +586,7 @@ void KafkaShard::report_foreign(Offset offset) const {
 }
 
 void KafkaShard::fetched_all() {
-  if (unverified_) return fetch_without_bookmark();
+  if (unverified_ || seeks_bookmark_) return fetch_without_bookmark();
   switch (fetching_) {
     case Fetching::nothing:
       return;

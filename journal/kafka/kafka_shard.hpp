@@ -60,6 +60,8 @@ struct KafkaLogOptions {
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message
   std::size_t chunks_out_max = 4;
   std::size_t fetches_max = 8;  // the limit of concurrent fetches; each has its own queue
+  // A claim that has scanned this much looks for a bookmark at the log's end.
+  std::size_t scanned_bytes_max = 1024 * 1024;
   std::function<void()> wake;
 };
 
@@ -170,6 +172,8 @@ class KafkaShard {
   // Claiming
   void send_claim();
   void take_for_claim(Offset offset, const KafkaMessage& message);
+  void count_scanned(std::size_t bytes);
+  void take_for_skip();
   void miss_claim();
   void claim_written(const KafkaWritten& outcome);
   void own();
@@ -244,7 +248,9 @@ class KafkaShard {
 
   Fetching fetching_ = Fetching::nothing;
   std::optional<KafkaChain> unverified_;  // a bookmark's chain, until the fetch has delivered its anchor
-  bool is_queued_ = false;                // this shard is in KafkaShared::to_fetch
+  std::size_t scanned_bytes_ = 0;
+  bool seeks_bookmark_ = false;  // the claim's fetch has skipped to the log's last messages
+  bool is_queued_ = false;       // this shard is in KafkaShared::to_fetch
 };
 
 }  // namespace shoal::journal

@@ -73,8 +73,9 @@ class KafkaTopics {
   // Opens a shard's partition in its type's topic. Opening it again returns the same place.
   virtual KafkaPlace open(const std::string& type, ShardId shard) = 0;
   // Copies the message, and later calls `written` once. Returns false and does nothing if the queue is full.
-  virtual bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-                       std::string_view message) = 0;
+  // `bookmark` is stored beside the message, unless it is empty.
+  virtual bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket, std::string_view message,
+                       std::string_view bookmark) = 0;
   // Fetches from this offset until `stop`. If the offset is absent or out of range, the fetch starts at the
   // partition's beginning. Requires: the partition is not being fetched.
   virtual void fetch(KafkaPlace place, std::optional<Offset> from) = 0;
@@ -86,6 +87,10 @@ class KafkaTopics {
   // Returns the partition's first offset as of the last response to a fetch, or a negative one if it is
   // unknown.
   virtual Offset start_of(KafkaPlace place) const = 0;
+  // Likewise for the offset after the partition's last message.
+  virtual Offset end_of(KafkaPlace place) const = 0;
+  // Returns the bookmark beside the message that `fetched` is delivering. Valid only during that call.
+  virtual std::string_view fetched_bookmark() const = 0;
   // Asynchronously deletes the messages before the offset. A failure is logged, and the next call then
   // deletes those messages too.
   virtual void delete_before(KafkaPlace place, Offset offset) = 0;

@@ -21,13 +21,15 @@ class SpoiledTopics final : public KafkaTopics, private KafkaEvents {
       : client_(std::move(client)), bug_(bug), owner_(owner) {}
 
   KafkaPlace open(const std::string& type, ShardId shard) override { return client_->open(type, shard); }
-  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-               std::string_view message) override;
+  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket, std::string_view message,
+               std::string_view bookmark) override;
   void fetch(KafkaPlace place, std::optional<Offset> from) override { client_->fetch(place, from); }
   void stop(KafkaPlace place) override { client_->stop(place); }
   void hold(KafkaPlace place) override { client_->hold(place); }
   void resume(KafkaPlace place) override { client_->resume(place); }
   Offset start_of(KafkaPlace place) const override { return client_->start_of(place); }
+  Offset end_of(KafkaPlace place) const override { return client_->end_of(place); }
+  std::string_view fetched_bookmark() const override { return client_->fetched_bookmark(); }
   void delete_before(KafkaPlace place, Offset offset) override { client_->delete_before(place, offset); }
   bool poll(KafkaEvents& events) override;
 
@@ -60,8 +62,8 @@ class SpoiledTopics final : public KafkaTopics, private KafkaEvents {
 };
 
 bool SpoiledTopics::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-                            std::string_view bytes) {
-  if (!client_->produce(producer, place, ticket, bytes)) return false;
+                            std::string_view bytes, std::string_view bookmark) {
+  if (!client_->produce(producer, place, ticket, bytes, bookmark)) return false;
   const KafkaMessage message = decode_kafka_message(bytes).value();
   Spoiled& at = places_[place];
   const bool is_claim = message.head.kind == KafkaMessageKind::claim;

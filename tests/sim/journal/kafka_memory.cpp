@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "journal/kafka/kafka_message.hpp"
+
 namespace shoal::sim {
 
 using namespace journal;
@@ -25,10 +27,11 @@ void MemoryKafka::mirror(std::uint32_t partition, std::int64_t start) {
 }
 
 bool MemoryClient::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
-                           std::string_view message) {
+                           std::string_view message, std::string_view bookmark) {
   std::deque<Sent>& sent = under_way_[place.value];
   if (sent.size() >= under_way_max) return false;
   if (alternates_) producer = KafkaProducer(static_cast<std::uint32_t>(sent.size() % 2));
+  if (!bookmark.empty()) kafka_.bookmarks[std::string(message.substr(0, kafka_head_bytes))] = bookmark;
   sent.push_back({ticket, std::string(message), producer, served_[producer]});
   return true;
 }
@@ -134,6 +137,9 @@ bool MemoryClient::fetch_some(std::uint32_t partition, KafkaEvents& events) {
     lowest = std::min(lowest, offset);
     const auto forged = forged_.extract(partition);
     const std::string message = forged ? forged.mapped() : kafka_.at(partition, offset);
+    const auto bookmark = kafka_.bookmarks.find(message.substr(0, kafka_head_bytes));
+    fetched_bookmark_ = bookmark == kafka_.bookmarks.end() ? "" : bookmark->second;
+    ++fetched_count_;
     events.fetched(KafkaPlace(partition), Offset(offset), message);
     came = true;
   }

@@ -44,6 +44,9 @@ class MemoryKafka {
     std::string message;
   };
   std::vector<Stray> strays;
+  // The bookmarks beside the messages, by the messages' headers, which each copy of a message shares.
+  std::map<std::string, std::string> bookmarks;
+  std::uint64_t bookmarks_read = 0;
   // Where several types share the partitions: that of each type's shard 0.
   std::map<std::string, std::uint32_t> first_partitions;
 
@@ -77,12 +80,17 @@ class MemoryClient final : public journal::KafkaTopics {
     return journal::KafkaPlace(kafka_.first_partitions[type] + shard.value);
   }
   bool produce(journal::KafkaProducer producer, journal::KafkaPlace place, journal::KafkaTicket ticket,
-               std::string_view message) override;
+               std::string_view message, std::string_view bookmark) override;
   void fetch(journal::KafkaPlace place, std::optional<Offset> from) override;
   void stop(journal::KafkaPlace place) override { fetches_.erase(place.value); }
   void hold(journal::KafkaPlace place) override { fetches_.at(place.value).is_held = true; }
   void resume(journal::KafkaPlace place) override { fetches_.at(place.value).is_held = false; }
   Offset start_of(journal::KafkaPlace place) const override { return Offset(kafka_.low(place.value)); }
+  Offset end_of(journal::KafkaPlace place) const override { return Offset(kafka_.end(place.value)); }
+  std::string_view fetched_bookmark() const override {
+    if (!fetched_bookmark_.empty()) ++kafka_.bookmarks_read;
+    return fetched_bookmark_;
+  }
   void delete_before(journal::KafkaPlace place, Offset offset) override {
     kafka_.delete_before(place.value, offset.value);
   }
@@ -97,6 +105,7 @@ class MemoryClient final : public journal::KafkaTopics {
   bool has_overtaken() const { return has_overtaken_; }
   // Returns the lowest offset that has been fetched since the last call, if any.
   std::optional<Offset> take_lowest_fetched(std::uint32_t partition);
+  std::size_t fetched_count() const { return fetched_count_; }
   // These three functions are for planted bugs.
   void forge_next(std::uint32_t partition, std::string message) { forged_[partition] = std::move(message); }
   void alternate_producers() { alternates_ = true; }
@@ -138,6 +147,8 @@ class MemoryClient final : public journal::KafkaTopics {
   std::set<std::uint32_t> to_lose_;
   std::map<std::uint32_t, std::string> forged_;  // replaces the next fetched message
   std::map<std::uint32_t, std::int64_t> lowest_fetched_;
+  std::string fetched_bookmark_;
+  std::size_t fetched_count_ = 0;
   bool alternates_ = false;
   bool has_overtaken_ = false;
 };

@@ -50,6 +50,7 @@ KafkaProcess::KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::u
   options.chunk_bytes = 200;
   options.chunks_out_max = 2;
   options.fetches_max = 1;
+  options.scanned_bytes_max = 300;
   options.append_bytes_max = 4 * kafka_record_bytes_max;
   options.are_ends_current = [this] { return knows_ends_; };
   options.ends = [this]() -> std::shared_ptr<const KafkaEnds> {
@@ -184,8 +185,8 @@ void KafkaProcess::claim(std::uint32_t number, KafkaStep how) {
     shard.decision = decisions.back();
   }
   const bool is_asked = world_.bug != KafkaBug::takes_stale_decisions;
-  log_->claim(
-      {type_name, ShardId(number), is_asked ? shard.decision : std::nullopt, 0, shard.start.bookmark});
+  log_->claim({type_name, ShardId(number), is_asked ? shard.decision : std::nullopt, 0, shard.start.bookmark,
+               Epoch(world_.skips_scans && !reader ? UINT64_MAX : 0)});
 }
 
 Sequence KafkaProcess::put(Shard& shard, std::uint32_t number, const RecordBody& body) {

@@ -40,6 +40,7 @@ struct KafkaSharedState {
   const KafkaHistory* foreign = nullptr;
   bool may_hide_anchors = false;  // a fault may make a log ignore a valid bookmark
   std::uint64_t resumed = 0;      // reads that have started at a bookmark
+  bool skips_scans = false;
 
   void note(std::uint64_t number) { hash = (hash ^ number) * 0x100000001b3U; }
 };

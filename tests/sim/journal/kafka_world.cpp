@@ -18,6 +18,7 @@ KafkaWorld::KafkaWorld(const KafkaPlan& plan, Chance& chance)
       oracles_(plan.shards, LogOracle(breaches_)),
       shared_state_{kafka_, chance, oracles_, decisions_, plan.bug, plan.has_early_ends, plan.trace} {
   shared_state_.foreign = plan.foreign;
+  shared_state_.skips_scans = plan.skips_scans;
   shared_state_.may_hide_anchors = plan.has_early_ends || plan.has_undeletions;
   while (processes_.size() < plan.processes) start_process();
 }
@@ -194,6 +195,7 @@ KafkaRun KafkaWorld::run() {
   if (breaches_.empty() && plan_.ends_with_copy) run.copies_refused = claim_copies();
   run.continued = shared_state_.continued;
   run.resumed = shared_state_.resumed;
+  run.skipped = kafka_.bookmarks_read;
   run.breaches = breaches_;
   return run;
 }
@@ -228,6 +230,14 @@ KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
   SeededChance chance(seed);
   KafkaPlan plan = kafka_plan_of(seed, trace);
   plan.bug = bug;
+  return KafkaWorld(plan, chance).run();
+}
+
+KafkaRun run_kafka_seed_with_skips(std::uint64_t seed, std::ostream* trace) {
+  SeededChance chance(seed);
+  KafkaPlan plan = kafka_plan_of(seed, trace);
+  plan.has_readers = seed % 13 < 6;
+  plan.skips_scans = true;
   return KafkaWorld(plan, chance).run();
 }
 

@@ -28,6 +28,7 @@ struct KafkaPlan {
   bool ends_with_copy = false;
   bool has_readers = false;  // processes read ahead in the shards that they do not own
   bool has_light_checkpoints = false;
+  bool skips_scans = false;               // claims use the bookmarks that they find in the log
   const KafkaHistory* foreign = nullptr;  // supplies wrong bookmarks
   std::uint32_t first_process = 1;
   KafkaBug bug = KafkaBug::none;
@@ -43,6 +44,7 @@ struct KafkaRun {
   std::uint64_t copies_refused = 0;
   std::uint64_t continued = 0;  // claims of shards that had been read ahead
   std::uint64_t resumed = 0;    // reads that have started at a bookmark
+  std::uint64_t skipped = 0;    // claims that have found a bookmark in the log
 };
 
 class KafkaWorld {
@@ -79,6 +81,7 @@ class KafkaWorld {
 
 // The plan of a seed. `trace` gets what happens.
 KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace = nullptr);
+KafkaRun run_kafka_seed_with_skips(std::uint64_t seed, std::ostream* trace = nullptr);
 KafkaRun run_kafka_seed_with_readers(std::uint64_t seed, std::ostream* trace = nullptr);
 KafkaRun run_kafka_seed_with_bookmarks(std::uint64_t seed, KafkaBug bug = {}, std::ostream* trace = nullptr);
 

@@ -68,6 +68,22 @@ TEST(KafkaWorld, BookmarksSaveReadingAndChangeNoResult) {
   EXPECT_GT(resumed, seeds_of_a_run() / 4);
 }
 
+TEST(KafkaWorld, ClaimsThatSkipTheirScanChangeNoResult) {
+  if (const auto seed = seed_to_trace()) {
+    const KafkaRun run = run_kafka_seed_with_skips(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t skipped = 0;
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 4)) {
+    const KafkaRun run = run_kafka_seed_with_skips(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    skipped += run.skipped;
+  }
+  std::cout << skipped << " claims from a bookmark in the log\n";
+  EXPECT_GT(skipped, seeds_of_a_run() / 4);
+}
+
 TEST(KafkaWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= seeds_to_replay(); ++seed) {
     const KafkaRun once = run_kafka_seed(seed, KafkaBug::none);

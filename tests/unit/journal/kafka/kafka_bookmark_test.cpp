@@ -95,5 +95,45 @@ TEST_F(KafkaBookmark, AChainThatIsResumedRepeatedlyDoesNotGrow) {
   }
 }
 
+class KafkaLongLog : public KafkaBookmark {
+ protected:
+  KafkaLongLog() { one_.append_and_commit(95); }
+  static void claim(KafkaSide& side, Epoch oldest_needed = Epoch(UINT64_MAX)) {
+    side.log->claim({"list", ShardId(0), std::nullopt, 0, "", oldest_needed});
+    side.settle();
+  }
+};
+
+TEST_F(KafkaLongLog, ARecoveryWithoutABookmarkFetchesTheLogOnce) {
+  claim(two_);
+  ASSERT_EQ(two_.claims.size(), 1U);
+  EXPECT_EQ(two_.claims[0].next, Sequence(101));
+  EXPECT_EQ(two_.claims[0].earlier_lease_ms, kafka_side::test_lease_ms);
+  two_.log->read(two_.shard, Sequence(1));
+  two_.settle();
+  EXPECT_EQ(two_.sequences.size(), 100U);
+  EXPECT_LT(two_.client->fetched_count(), 115U);
+}
+
+TEST_F(KafkaLongLog, AClaimListsTheEpochsThatItsCallerNeeds) {
+  claim(two_);
+  two_.append_and_commit(10);
+  KafkaSide three(kafka_, 3);
+  claim(three, one_.claims.at(0).epoch);
+  EXPECT_EQ(three.claims.at(0).epochs.size(), 3U);
+}
+
+TEST_F(KafkaLongLog, ALogWithoutBookmarksIsScanned) {
+  kafka_.bookmarks.clear();
+  claim(two_);
+  EXPECT_EQ(two_.claims.at(0).next, Sequence(101));
+}
+
+TEST_F(KafkaLongLog, AClaimThatSkipsNoticesThatTheBeginningWasDeletedExternally) {
+  kafka_.delete_before(0, 2);
+  claim(two_);
+  EXPECT_EQ(two_.refusals.at(0).reason, ClaimRefusal::damaged);
+}
+
 }  // namespace
 }  // namespace shoal::journal

@@ -45,6 +45,7 @@ class KafkaSide final : public LogListener {
     options.record_bytes_max = 400;
     options.append_bytes_max = 2'000;
     options.chunk_bytes = 300;
+    options.scanned_bytes_max = 1;
     options.chunks_out_max = 2;
     options.wake = [this] { ++wakes; };
     log = std::make_unique<KafkaLog>(std::move(memory), std::move(options));
