@@ -8,6 +8,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 shoal_library(shoal_engine PRECOMPILED lanes
   SOURCES
+    context/beat.cpp
     context/lane_context.cpp
     context/shard_table.cpp
     context/type_rollout.cpp

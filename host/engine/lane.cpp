@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/engine/context/beat.hpp"
 #include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/lane_checkpoints.hpp"
@@ -162,7 +163,10 @@ void Lane::tick() {
   const auto now = ctx_.options.clock.now();
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
   records_.tick();
-  for (const auto& reader : sources_.readers()) reader->tick(now);
+  for (const auto& reader : sources_.readers()) {
+    reader->set_beat(beat_of(ctx_, *ctx_.shards.find(reader->plan().type)));
+    reader->tick(now);
+  }
   sources_.follow_groups(records_.paused());
   sources_.follow_pauses(records_.paused());
   outflow_.messages().dead_letters().tick();
@@ -252,6 +256,7 @@ void Lane::make_known(const Catalogue::Entry& type) {
 
 void Lane::open_type(TypePlan plan) {
   LaneType& type = ctx_.shards.add_type(std::move(plan));
+  note_waiter(ctx_, type.name->number);  // whoever waited before a restart is likely to return
   blocking_.open_port(type);
   make_known(type.catalogue_entry());
   if (type.memory->was_reopened) messages_.take_up_waiting();

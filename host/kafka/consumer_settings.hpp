@@ -23,6 +23,9 @@ class PacedFetches {
   void start(rd_kafka_t* client, const config::Kafka& kafka, const LaneConsumer::Options& options);
   void assigned();
   void taken(PartitionSlot slot, std::span<const shoal_record> records);
+  void set_beat(std::chrono::milliseconds beat) {
+    if (pacer_) pacer_->set_beat(beat);
+  }
   // While a partition is stalled, fetches get the long wait of journal/kafka/fetch_wait.hpp.
   void set_stalled(bool is_stalled) { is_stalled_ = is_stalled; }
   // Applies the wait for the present time. Call it periodically.

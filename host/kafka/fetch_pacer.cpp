@@ -28,7 +28,9 @@ void FetchPacer::taken(PartitionSlot slot, std::size_t bytes, TimePoint now) {
   if (slot.value >= period_bytes_.size()) period_bytes_.resize(slot.value + 1);
   period_bytes_[slot.value] += bytes;
   if (period_bytes_[slot.value] >= queue_bytes_ / 8) hurries_until_ = now + hurry_time;
-  if (last_taken_ && now - *last_taken_ < 2 * period) flows_until_ = now + 2 * period;
+  const auto beat = std::max(beat_, period);
+  if (period_bytes_[slot.value] * beat >= queue_bytes_ / 8 * period) heavy_until_ = now + hurry_time;
+  if (last_taken_ && now - *last_taken_ < 2 * beat) flows_until_ = now + 2 * beat;
   last_taken_ = now;
 }
 
@@ -37,7 +39,8 @@ FetchWait FetchPacer::wait(TimePoint now) const {
   const bool hurries = now < hurries_until_;
   if (!hurries && now >= flows_until_) return {idle_wait};
   if (latency_ == 0ms) return {backlog_wait};
-  return {hurries ? std::min(latency_, backlog_wait) : latency_,
+  const auto steady_wait = now < heavy_until_ ? latency_ : beat_;
+  return {hurries ? std::min(latency_, backlog_wait) : steady_wait,
           journal::partition_fetch_bytes(queue_bytes_, journal::FetchedRecords::any) / 2};
 }
 

@@ -33,6 +33,7 @@ class GroupReader final : public PartitionReader {
   bool is_suspended(PartitionSlot slot) const override { return consumer_->is_suspended(slot); }
   void release() override { consumer_->release(); }
   bool limit_prefetch() override { return consumer_->limit_prefetch(); }
+  void set_beat(std::chrono::milliseconds beat) override { consumer_->set_beat(beat); }
   CommitStart commit(std::span<const CommitPosition> positions) override;
   Result<void> commit_now(std::span<const CommitPosition> positions,
                           std::chrono::milliseconds timeout) override;

@@ -539,6 +539,8 @@ bool LaneConsumer::limit_prefetch() {
   return state_->limiter.has_waiting();
 }
 
+void LaneConsumer::set_beat(std::chrono::milliseconds beat) { state_->fetches.set_beat(beat); }
+
 CommitStart LaneConsumer::commit(std::span<const CommitPosition> positions) {
   if (state_->commits.in_flight()) return CommitStart::busy;
   if (!positions.empty()) state_->commit(positions, state_->options.commit_note);

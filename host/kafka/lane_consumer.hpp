@@ -61,6 +61,7 @@ class LaneConsumer final : public PartitionReader {
   std::int32_t avoided_replica(PartitionSlot slot) const override;
   void release() override;
   bool limit_prefetch() override;
+  void set_beat(std::chrono::milliseconds beat) override;
   CommitStart commit(std::span<const CommitPosition> positions) override;
   Result<void> commit_now(std::span<const CommitPosition> positions,
                           std::chrono::milliseconds timeout) override;

@@ -115,6 +115,8 @@ class PartitionReader {
   // Keeps the prefetched records within their memory. Call it after every batch and wake-up, also under
   // back-pressure. Returns true if a partition waits for memory, so that another call must follow soon.
   virtual bool limit_prefetch() { return false; }
+  // Sets how long a light flow of records may gather at the brokers, from the next `poll` on.
+  virtual void set_beat(std::chrono::milliseconds) {}
 
   // Starts an asynchronous offset commit. Only one commit is in flight at a time.
   virtual CommitStart commit(std::span<const CommitPosition> positions) = 0;

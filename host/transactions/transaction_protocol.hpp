@@ -55,6 +55,7 @@ class TransactionProtocol final : public engine::TransactionPort {
   void expedite(const engine::EmitStreamId& id) override;
   void close(const engine::EmitStreamId& id) override;
   std::vector<engine::TransactionEvent> take_events(LaneIndex lane) override;
+  std::int64_t next_transaction_ns() const override { return transaction_due_ns_; }
 
   // Returns the next request, or null if none is due. Requires: the previous request is complete.
   std::shared_ptr<const Request> next(std::int64_t now_ns);

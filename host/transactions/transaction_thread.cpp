@@ -25,7 +25,8 @@ std::int64_t ns_of(TransactionThread::Clock::time_point time) {
 
 struct TransactionThread::Shared {
   std::vector<std::atomic<bool>> has_events;  // by lane
-  std::mutex mutex;                           // guards the following members
+  std::atomic<std::int64_t> next_transaction_ns = 0;
+  std::mutex mutex;  // guards the following members
   std::condition_variable changed;
   TransactionProtocol protocol;
   std::uint64_t generation = 0;  // a thread that started with another value must end
@@ -48,6 +49,7 @@ struct TransactionThread::Shared {
     while (generation == own_generation) {
       const Clock::time_point now = Clock::now();
       const std::shared_ptr<const Request> request = protocol.next(ns_of(now));
+      next_transaction_ns = protocol.next_transaction_ns();
       if (request == nullptr) {
         const auto due_ns = protocol.due_ns();
         if (due_ns) changed.wait_until(lock, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
@@ -163,5 +165,7 @@ std::vector<engine::TransactionEvent> TransactionThread::take_events(LaneIndex l
   has_events = false;
   return shared_->protocol.take_events(lane);
 }
+
+std::int64_t TransactionThread::next_transaction_ns() const { return shared_->next_transaction_ns; }
 
 }  // namespace shoal::transactions

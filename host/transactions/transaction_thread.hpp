@@ -6,6 +6,7 @@
 // the object, which must outlive all calls by the lanes.
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -50,6 +51,8 @@ class TransactionThread final : public engine::TransactionPort {
   void close(const engine::EmitStreamId& stream) override;
   // Takes no lock if there are no events.
   std::vector<engine::TransactionEvent> take_events(LaneIndex lane) override;
+  // Takes no lock.
+  std::int64_t next_transaction_ns() const override;
 
  private:
   struct Shared;

@@ -11,6 +11,7 @@
 #include "host/application/calls.hpp"
 #include "host/application/stored_history.hpp"
 #include "host/deployment/report.hpp"
+#include "host/engine/context/beat.hpp"
 #include "host/engine/messages/stored_message.hpp"
 #include "host/engine/remote/wire.hpp"
 #include "host/engine/replicas/pull_wire.hpp"
@@ -400,6 +401,12 @@ void print_lanes() {
     writer.add(
         Frontier{engine::TypeNumber{8}, 7, Partition{6}, true, 5, 4, Offset{3}, 2, {{ShardId{9}, 10, 11}}});
     print("section.frontier", writer.bytes());
+  }
+  if (cluster::active_version() >= beat_version) {
+    writer.begin(0);
+    const TellMark unawaited{.number = 3, .unawaited_s = awaited_for_s};
+    writer.add(envelopes.add({.kind = acknowledgement, .tell = &unawaited}));
+    print("section.unawaited", writer.bytes());
   }
   sample("pull", Pull{{1, 2, "id"}, true}, decode_pull, encode_pull);
   sample("pull.answer", PullAnswer{{1, 2}, true, {{FeedState::present, "id", "{}"}}}, decode_pull_answer,

@@ -44,7 +44,7 @@ struct TypePolicy {
   }
 
   Durability durability = Durability::none;
-  CommitIntervals intervals{};  // `latency_ns` also paces the fetches of the type's sources
+  CommitIntervals intervals{};  // they also pace the fetches of the type's sources
   // Emits and dead letters are sent in Kafka transactions. Requires a durable type.
   bool is_exactly_once = false;
   // A full log drops its oldest dead letter, instead of holding input.
@@ -186,6 +186,8 @@ class TypeMemory {
   // This host is closing the type's shards in order to open them again, so their messages wait.
   bool is_reopening = false;
   bool was_reopened = false;  // messages may have been addressed by an earlier placement
+  // When somebody last waited for the type, on the steady clock (see ../context/beat.hpp).
+  std::int64_t awaited_ns = 0;
 
  private:
   static void show(std::atomic<std::uint64_t>& counter, std::uint64_t number) {

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "host/engine/context/beat.hpp"
+
 namespace shoal::engine {
 
 namespace {
@@ -55,6 +57,7 @@ void LaneFrontiers::tick() {
   follow();
   for (const auto& [number, type] : types_) {
     if (!type.is_merged) continue;
+    if (ctx_.shards.find(number) != nullptr) note_waiter(ctx_, number);  // the other partitions' records wait
     std::vector<std::int64_t> gated_ms(type.topic_count, admits_none);
     const auto gated_in = [&, apart = type.topics_apart](const MergedPartition& one) -> std::int64_t& {
       return gated_ms[apart ? one.topic : 0];

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "host/engine/context/beat.hpp"
 #include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/record_holds.hpp"
@@ -216,6 +217,7 @@ void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
   Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
   if (shard == nullptr || !shard->is_open()) return;
   TellMark mark = acknowledgement.tell_mark();
+  note_waiter(ctx_, shard->type_number(), mark.unawaited_s);
   const Catalogue::Entry& receiver = ctx_.catalogue.at(mark.peer_type);
   const auto found = mark.is_forward ? shard->tells().windows().forward_target(mark)
                                      : TellTarget{number_of_sink(receiver.type->log_name), mark.peer_shard};

@@ -125,6 +125,8 @@ struct TellMark {
   std::uint16_t sender_id_size = 0;      // set by the envelope
   bool is_forward = false;               // the tells carry forwarded Kafka records (see ../forwarding.md)
   ForwardWait wait = ForwardWait::none;  // in an acknowledgement of such tells
+  // In an acknowledgement, how long ago somebody last waited for the receiver (see ../context/beat.hpp).
+  std::uint8_t unawaited_s = 0;
 };
 
 // The request id that the host gives an ask to a durable type, so that the host can retry the ask. The scheme

@@ -100,6 +100,8 @@ class TransactionPort {
   virtual void close(const EmitStreamId& stream) = 0;
   // Removes and returns the events of the lane's streams, oldest first.
   virtual std::vector<TransactionEvent> take_events(LaneIndex lane) = 0;
+  // Only a backlog or a closing shard begins a transaction before this time, on the steady clock.
+  virtual std::int64_t next_transaction_ns() const = 0;
 };
 
 }  // namespace shoal::engine

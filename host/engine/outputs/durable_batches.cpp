@@ -4,6 +4,8 @@
 #include <span>
 #include <utility>
 
+#include "host/engine/context/beat.hpp"
+
 namespace shoal::engine {
 
 namespace {
@@ -20,9 +22,12 @@ void DurableBatches::submit() {
       if (part.has_turns && !part.is_lost()) part.journal->batch_ended(part);
     }
     ctx_.held.seal(ctx_.shared_state.outputs, [this](const Part& part) {
+      const CommitWait wait = part.wait();
+      if (wait == CommitWait::caller) note_waiter(ctx_, part.journal->log_shard().type);
       if (part.journal->has_unsubmitted())
-        ctx_.pacer.add(*part.journal, ctx_.pacer.is_pacing() ? part.wait() : CommitWait::caller);
+        ctx_.pacer.add(*part.journal, ctx_.pacer.is_pacing() ? wait : CommitWait::caller);
     });
+    if (ctx_.uses_transactions) ctx_.pacer.expect_transaction(ctx_.transactions.port->next_transaction_ns());
     messages_.share_ask_capacity();
   }
   // Pacing must never be the cause of back-pressure.
@@ -127,7 +132,8 @@ void DurableBatches::finish(const HeldOutputs::Records& records) const {
 void DurableBatches::acknowledge_tells() {
   for (Shard* shard : ctx_.shared_state.lists.take(ShardList::acknowledging)) {
     shard->journal()->tells().end_acknowledging();
-    if (shard->is_open()) shard->journal()->acknowledge_tells();
+    if (shard->is_open())
+      shard->journal()->acknowledge_tells(unawaited_s(ctx_, *ctx_.shards.find(shard->type_number())));
   }
 }
 

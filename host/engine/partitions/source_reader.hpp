@@ -76,8 +76,9 @@ class SourceReader {
     batch_is_out_ = false;
     consumer_->release();
   }
-  // See PartitionReader::limit_prefetch.
+  // These two functions are those of PartitionReader.
   bool limit_prefetch() { return consumer_->limit_prefetch(); }
+  void set_beat(std::chrono::milliseconds beat) { consumer_->set_beat(beat); }
 
   // The following two functions pause and resume consumption. Records in flight still finish.
   void hold() { plan_.is_held = true; }

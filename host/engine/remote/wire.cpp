@@ -53,7 +53,8 @@ void put_tell_mark(journal::FieldWriter& fields, const TellMark& mark) {
   fields.put(mark.peer_type.value);
   fields.put(mark.peer_shard.value);
   fields.put((mark.again ? 1U : 0U) | (mark.is_volatile ? 2U : 0U) | (mark.is_forward ? 4U : 0U) |
-             (mark.wait == ForwardWait::gated ? 8U : 0U) | (mark.wait == ForwardWait::stashed ? 16U : 0U));
+             (mark.wait == ForwardWait::gated ? 8U : 0U) | (mark.wait == ForwardWait::stashed ? 16U : 0U) |
+             unsigned{mark.unawaited_s} << 5U);
   fields.put(mark.number);
   fields.put(mark.first_pending);
   fields.put(mark.distance);
@@ -70,6 +71,7 @@ TellMark take_tell_mark(journal::FieldReader& fields) {
   mark.is_forward = (flags & 4U) != 0;
   if ((flags & 8U) != 0) mark.wait = ForwardWait::gated;
   if ((flags & 16U) != 0) mark.wait = ForwardWait::stashed;
+  mark.unawaited_s = static_cast<std::uint8_t>(flags >> 5U & 15U);
   mark.number = fields.number();
   mark.first_pending = fields.number();
   mark.distance = fields.number_of<std::uint8_t>();

@@ -10,6 +10,9 @@ namespace {
 
 using journal::CommitPriority;
 
+constexpr std::int64_t wake_delay_ns = 2 * ns_per_ms;  // a lane sleeps for whole milliseconds
+constexpr std::int64_t commit_time_decay = 16;         // each commit takes off one part in so many
+
 bool is_urgent(const CommitSchedule& schedule) {
   return schedule.intervals.for_wait_ns(schedule.wait) == 0 || schedule.bytes >= CommitPacer::shard_bytes_max;
 }
@@ -71,7 +74,7 @@ void CommitPacer::schedule(ShardJournal& journal, std::int64_t now_ns) {
   if (is_urgent(own)) {
     has_news_ = true;
   } else if (own.submitted_ns) {
-    due_ns = std::max(now_ns, *own.submitted_ns + own.intervals.for_wait_ns(own.wait));
+    due_ns = paced_due_ns(own, now_ns);
   }
   if (own.due_ns && *own.due_ns <= due_ns) return;
   if (own.due_ns) due_.erase({*own.due_ns, journal.log_shard()});
@@ -80,12 +83,27 @@ void CommitPacer::schedule(ShardJournal& journal, std::int64_t now_ns) {
   wake_at(due_ns);
 }
 
+// Emits skip a commit if the next one still reaches the same transaction. That one usually follows a fetch,
+// and the result is its deadline in case no more records come.
+std::int64_t CommitPacer::paced_due_ns(const CommitSchedule& own, std::int64_t now_ns) const {
+  const std::int64_t due_ns = std::max(now_ns, *own.submitted_ns + own.intervals.for_wait_ns(own.wait));
+  const std::int64_t last_ns = transaction_ns_ - commit_ns_ - wake_delay_ns;
+  if (own.wait != CommitWait::transaction || due_ns + own.intervals.latency_ns > last_ns) return due_ns;
+  return std::clamp(*own.submitted_ns + own.intervals.acknowledgement_ns, due_ns, last_ns);
+}
+
+void CommitPacer::committed(ShardJournal& journal) {
+  if (const auto from_ns = std::exchange(journal.schedule().timed_from_ns, std::nullopt))
+    commit_ns_ = std::max(clock_.steady_ns() - *from_ns, commit_ns_ - commit_ns_ / commit_time_decay);
+}
+
 bool CommitPacer::try_submit(ShardJournal& journal, CommitPriority priority, const ClockReading& now) {
   if (journal.has_unsubmitted()) {
     if (!shard_commits_->try_submit(journal.log_shard(), priority)) return false;
     journal.log_ownership().handed_over(now);
     CommitSchedule& own = journal.schedule();
     own.submitted_ns = now.steady_ns;
+    if (priority == CommitPriority::paced) own.timed_from_ns = own.due_ns;
     own.was_full = is_hurried_ || own.bytes >= shard_bytes_max;
   }
   unschedule(journal);

@@ -46,6 +46,10 @@ class CommitPacer {
   void hurry() { is_hurried_ = has_news_ = !due_.empty() || !listed_.empty(); }
   // Called when the log has delivered results, and so may accept what it has refused.
   void log_progressed() { has_news_ = true; }
+  // Called when a commit of the shard has succeeded.
+  void committed(ShardJournal& journal);
+  // See TransactionPort::next_transaction_ns.
+  void expect_transaction(std::int64_t at_ns) { transaction_ns_ = at_ns; }
   void submit_due() {
     if (!listed_.empty() || !due_.empty()) run();
   }
@@ -63,6 +67,7 @@ class CommitPacer {
   void run();
   void submit_all();
   void schedule(ShardJournal& journal, std::int64_t now_ns);
+  std::int64_t paced_due_ns(const CommitSchedule& own, std::int64_t now_ns) const;
   bool try_submit(ShardJournal& journal, journal::CommitPriority priority, const ClockReading& now);
   void unschedule(ShardJournal& journal);
   void wake_at(std::int64_t at_ns) { wake_ns_ = std::min(wake_ns_.value_or(at_ns), at_ns); }
@@ -73,6 +78,8 @@ class CommitPacer {
   std::vector<ShardJournal*> listed_;
   std::map<std::pair<std::int64_t, journal::LogShard>, ShardJournal*> due_;  // by CommitSchedule::due_ns
   std::optional<std::int64_t> wake_ns_;  // when the next entry of `due_` becomes due
+  std::int64_t transaction_ns_ = 0;
+  std::int64_t commit_ns_ = 0;  // a decaying maximum of the time that paced commits take once they are due
   std::size_t bytes_ = 0;
   bool is_hurried_ = false;
   bool has_news_ = false;

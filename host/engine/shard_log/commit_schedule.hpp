@@ -11,6 +11,7 @@ namespace shoal::engine {
 enum class CommitWait : std::uint8_t {
   caller,           // a reply or an ask, or a step such as a handover
   outputs,          // emits and tells
+  transaction,      // only emits that cannot leave before the host's next transaction
   acknowledgement,  // only the sender's window of reliable tells
   state,            // only states and positions, which their source can repeat
 };
@@ -19,7 +20,7 @@ enum class CommitWait : std::uint8_t {
 struct CommitIntervals {
   std::int64_t for_wait_ns(CommitWait wait) const {
     if (wait == CommitWait::caller) return 0;
-    if (wait == CommitWait::outputs) return latency_ns;
+    if (wait <= CommitWait::transaction) return latency_ns;
     return wait == CommitWait::state ? state_ns : acknowledgement_ns;
   }
 
@@ -43,6 +44,7 @@ struct CommitSchedule {
   bool was_full = false;   // the last commit did not wait, because so much had accumulated
   std::optional<std::int64_t> submitted_ns{};
   std::optional<std::int64_t> due_ns{};
+  std::optional<std::int64_t> timed_from_ns{};  // when the paced commit that is in flight became due
 };
 
 }  // namespace shoal::engine

@@ -26,6 +26,7 @@ bool HeldOutputs::Part::is_lost() const { return has_turns && ownership != journ
 CommitWait HeldOutputs::Part::wait() const {
   if (!deferred.empty()) return CommitWait::caller;
   CommitWait found = has_records() || tells > 0 ? CommitWait::outputs : CommitWait::state;
+  if (has_records() && tells == 0 && journal->transactions().is_on()) found = CommitWait::transaction;
   for (std::size_t at = begin.outgoing.envelope_bytes; at < end.outgoing.envelope_bytes;) {
     const Envelope& envelope = batch->outputs.outgoing.envelope_at(at);
     const bool is_tell = envelope.kind() == EnvelopeKind::tell;

@@ -459,10 +459,13 @@ void ShardJournal::reset_letters() {
   flush();
 }
 
-void ShardJournal::acknowledge_tells() {
+void ShardJournal::acknowledge_tells(std::uint8_t unawaited_s) {
   Outputs& outputs = options_.held->open().outputs;
   options_.held->add_part(*this, ownership(), outputs.mark());
-  tables_.tells.take_acknowledgements([&](const EnvelopeParts& parts, HostIndex host) {
+  tables_.tells.take_acknowledgements([&](EnvelopeParts parts, HostIndex host) {
+    TellMark mark = *parts.tell;
+    mark.unawaited_s = unawaited_s;
+    parts.tell = &mark;
     outputs.outgoing.add_unbounded(parts).set_route({LaneAddress::nobody_lane, host}, 0);
   });
 }

@@ -301,8 +301,8 @@ class ShardJournal {
 
   // --- Batches and periodic ticks
   // Queues acknowledgements for the senders of tells. The acknowledgements are sent when the current batch is
-  // committed.
-  void acknowledge_tells();
+  // committed. The argument is their TellMark::unawaited_s.
+  void acknowledge_tells(std::uint8_t unawaited_s);
   // Appends what is staged, and sets the log sequence number that the shard's part of the batch waits for.
   void batch_ended(HeldOutputs::Part& part);
   // Whether the part is committed, so that its outputs may be released.

@@ -322,6 +322,7 @@ void DurableShards::open(Shard& shard) {
 void DurableShards::committed(const journal::Committed& outcome) {
   Shard& shard = ctx_.shards.at(outcome.shard);
   shard.journal()->committed(outcome.through);
+  ctx_.pacer.committed(*shard.journal());
   report_state_version(shard);
 }
 

@@ -107,6 +107,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     inputs/reliable_tells_test.cpp
     inputs/reply_run_test.cpp
     inputs/retrying_asks_test.cpp
+    context/beat_test.cpp
     context/shard_table_test.cpp
     context/time_slice_test.cpp
     context/turn_lease_test.cpp

@@ -42,6 +42,7 @@ struct FakeTransactions final : TransactionPort {
   void expedite(const EmitStreamId&) override {}
   void close(const EmitStreamId&) override {}
   std::vector<TransactionEvent> take_events(LaneIndex) override { return std::exchange(events, {}); }
+  std::int64_t next_transaction_ns() const override { return 0; }
 
   std::vector<EmitStreamId> streams;  // in the order in which they were opened
   std::vector<TransactionEvent> events;

@@ -31,6 +31,18 @@ TEST_F(FetchPacerTest, AFlowIsGatheredUntilItEnds) {
   EXPECT_EQ(pacer_.wait(now_ + 100ms), FetchWait{500ms});
 }
 
+TEST_F(FetchPacerTest, OnlyALightFlowIsGatheredForALongerBeat) {
+  pacer_.set_beat(200ms);
+  take_after(0ms);
+  for (int record = 0; record < 5; ++record) EXPECT_EQ(take_after(205ms).time, 200ms);
+  EXPECT_EQ(take_after(205ms, queue_bytes / 32).time, 50ms) << "the queue could run empty within a beat";
+  EXPECT_EQ(take_after(55ms, queue_bytes / 8).time, 10ms);
+  take_after(1s);
+  EXPECT_EQ(take_after(205ms).time, 200ms);
+  pacer_.set_beat(50ms);
+  EXPECT_EQ(pacer_.wait(now_).time, 50ms);
+}
+
 TEST_F(FetchPacerTest, ABacklogAndANewAssignmentShortenTheWait) {
   EXPECT_EQ(take_after(0ms, queue_bytes / 8).time, 10ms);
   pacer_.assigned(now_ += 10s);

@@ -66,6 +66,14 @@ TEST_F(SectionTest, AReliableTellKeepsItsEventTime) {
   EXPECT_EQ(entry_.parts.sender_id, "from");
 }
 
+TEST_F(SectionTest, AnAcknowledgementKeepsTheAgeOfItsWaiter) {
+  const TellMark mark{.number = 3, .wait = ForwardWait::stashed, .unawaited_s = 10};
+  add({.kind = EnvelopeKind::acknowledgement, .tell = &mark});
+  read_first();
+  EXPECT_EQ(entry_.parts.tell->wait, mark.wait);
+  EXPECT_EQ(entry_.parts.tell->unawaited_s, mark.unawaited_s);
+}
+
 TEST_F(SectionTest, WatermarksKeepTheirFieldsUnlessTheyAreInconsistent) {
   const WatermarkReport report{
       TypeNumber{UINT32_MAX}, ShardId{9}, {4, no_watermark, INT64_MAX, 7}, false, true, 8};

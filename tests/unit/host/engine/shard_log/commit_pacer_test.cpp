@@ -76,6 +76,34 @@ TEST_F(CommitPacerTest, AQuietShardCommitsAtOnceAndABusyOneAfterItsInterval) {
   }
 }
 
+TEST_F(CommitPacerTest, EmitsSkipACommitIfTheNextOneReachesTheSameTransaction) {
+  EXPECT_EQ(append(CommitWait::transaction), paced_);
+  pass_ms(8);
+  pacer_.committed(journal_);
+  pass_ms(42);
+  pacer_.expect_transaction(now_ns_ + 100 * ns_per_ms);
+  EXPECT_EQ(append(CommitWait::transaction), none_);
+  EXPECT_EQ(pacer_.next_due_ns(), now_ns_ + 90 * ns_per_ms) << "in case no more records come";
+  EXPECT_EQ(pass_ms(50), none_);
+  EXPECT_EQ(append(CommitWait::transaction), paced_);
+
+  pass_ms(50);
+  pacer_.expect_transaction(now_ns_ + 5'000 * ns_per_ms);
+  EXPECT_EQ(append(CommitWait::transaction), none_);
+  EXPECT_EQ(pass_ms(150), paced_) << "acknowledgements may be among them";
+  pass_ms(50);
+  EXPECT_EQ(append(CommitWait::transaction), none_);
+  EXPECT_EQ(append(CommitWait::outputs), paced_) << "tells wait for no transaction";
+}
+
+TEST_F(CommitPacerTest, EmitsSkipNoCommitIfCommitsAreSlow) {
+  append(CommitWait::transaction);
+  pass_ms(60);
+  pacer_.committed(journal_);
+  pacer_.expect_transaction(now_ns_ + 100 * ns_per_ms);
+  EXPECT_EQ(append(CommitWait::transaction), paced_);
+}
+
 TEST_F(CommitPacerTest, ACallerTakesThePacedTurnsAlong) {
   append(CommitWait::state);
   EXPECT_EQ(append(CommitWait::state), none_);
