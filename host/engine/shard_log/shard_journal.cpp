@@ -73,11 +73,11 @@ void ShardJournal::read(journal::ReadFrom from) const {
   options_.log->read(log_shard(), std::move(from));
 }
 
-void ShardJournal::claim(std::string bookmark) {
+void ShardJournal::claim(std::string bookmark, journal::Epoch oldest_needed) {
   ownership_.claim();
   const auto lease_ms = static_cast<std::uint32_t>(options_.lease_ns / ns_per_ms);
-  options_.log->claim(
-      {options_.type->log_name, options_.shard, options_.decision, lease_ms, std::move(bookmark)});
+  options_.log->claim({options_.type->log_name, options_.shard, options_.decision, lease_ms,
+                       std::move(bookmark), oldest_needed});
 }
 
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {

@@ -175,8 +175,8 @@ class ShardJournal {
   }
 
   // --- Acquiring the log
-  // `bookmark` is as in ClaimRequest. Requires: the phase is `lost`.
-  void claim(std::string bookmark = {});
+  // The arguments are as in ClaimRequest. Requires: the phase is `lost`.
+  void claim(std::string bookmark = {}, journal::Epoch oldest_needed = {});
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
   // Starts reading the log's records that have not been read ahead. Without a read-ahead, it starts at
   // `from`.

@@ -72,7 +72,10 @@ void DurableShards::claim(Shard& shard) {
   }
   journal.emits().set_origin(ctx_.origins.add({nullptr, nullptr, &shard}));
   ctx_.shards.durable(shard).in_log = ShardTable::InLog::claimed;
-  journal.claim(journal.has_read_ahead() ? "" : shard.states().find_start().bookmark);
+  const journal::ReadFrom start =
+      journal.has_read_ahead() ? journal::ReadFrom{} : shard.states().find_start();
+  journal.claim(start.bookmark,
+                journal.has_read_ahead() ? journal::Epoch{} : shard.states().oldest_needed_epoch());
   if (messages_.has_waiting(shard)) ctx_.log->prioritize(journal.log_shard());
 }
 
