@@ -32,9 +32,11 @@
 // EncodeError if `revert` throws, and EffectError if the host rejects the call. A constructor cannot use
 // rows, and `on_stop` can only read them.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -100,6 +102,14 @@ struct KeyRange {
   ScanOrder order = ScanOrder::ascending;
 };
 
+// For a Map or Set whose entries expire: `shoal::Set<std::string> seen{"seen", {.time_to_live = 24h}}`.
+// An entry is absent for input that is more than `time_to_live` later than its last write, in event time.
+// The host deletes it, without a turn, once the watermark is that far too. Only a timed turn can write, and
+// its input is late if the watermark has already passed the entry's expiry.
+struct ExpiryOptions {
+  Milliseconds time_to_live = {};
+};
+
 namespace detail {
 
 // What all collections have in common.
@@ -115,7 +125,9 @@ class Collection {
   bool empty(const Context& ctx) const { return !rows(ctx).first(); }
 
  protected:
-  RowAccess rows(const Context& ctx) const { return {ctx, name_}; }
+  RowAccess rows(const Context& ctx, std::optional<Timestamp> expiry = {}) const {
+    return {ctx, name_, expiry};
+  }
 
   // Calls `visit` with each RowView until it returns false.
   template <class Key, class Visit>
@@ -165,17 +177,42 @@ class Collection {
   std::string_view name_;
 };
 
+// A collection that may have a time to live.
+class KeyedCollection : public Collection {
+ public:
+  using Collection::Collection;
+
+  // Throws std::logic_error unless the time to live is positive.
+  template <std::size_t size>
+  constexpr KeyedCollection(const char (&name)[size], ExpiryOptions options)
+      : Collection(name), time_to_live_(options.time_to_live) {
+    if (time_to_live_.count() <= 0)
+      throw std::logic_error("the collection '" + std::string(name) + "' needs a positive time_to_live");
+  }
+
+ protected:
+  RowAccess rows_to_write(const Context& ctx) const {
+    if (time_to_live_.count() == 0) return rows(ctx);
+    if (!ctx.is_timed()) [[unlikely]]
+      ctx.require_timed("write to '" + std::string(name()) + "', which has a time to live");
+    return rows(ctx, std::min(ctx.event_time(), Timestamp::max() - time_to_live_) + time_to_live_);
+  }
+
+ private:
+  Milliseconds time_to_live_ = {};  // zero for none
+};
+
 }  // namespace detail
 
 // An ordered map.
 template <class Key, class Value, class... Older>
-class Map : public detail::Collection {
+class Map : public detail::KeyedCollection {
  public:
   using stored_key = Key;
   using stored_type = Value;
   using older_types = detail::Types<Older...>;
   static std::string_view stored_kind() { return "Map"; }
-  using Collection::Collection;
+  using KeyedCollection::KeyedCollection;
 
   bool contains(const Context& ctx, const KeyView<Key>& key) const {
     return rows(ctx).at(key).find().has_value();
@@ -186,7 +223,7 @@ class Map : public detail::Collection {
 
   // Inserts the value, or replaces the whole row, including fields that only a newer module knows.
   void put(Context& ctx, const KeyView<Key>& key, const Value& value) const {
-    put_value<Older...>(rows(ctx).at(key), value);
+    put_value<Older...>(rows_to_write(ctx).at(key), value);
   }
 
   // Calls `change(Value&)` with the key's value, or with `Value{}` if there is none. Then stores the result,
@@ -194,7 +231,7 @@ class Map : public detail::Collection {
   template <class Change>
   Value update(Context& ctx, const KeyView<Key>& key, Change&& change) const {
     detail::check_changes<Change, Value>();
-    detail::RowAccess access = rows(ctx);
+    detail::RowAccess access = rows_to_write(ctx);
     const std::optional<detail::RowView> row = access.at(key).find();
     detail::PreservedFields unknown;
     Value value = row ? row->value_as<Value, Older...>(unknown) : Value{};
@@ -227,20 +264,20 @@ class Map : public detail::Collection {
 
 // An ordered set.
 template <class Key>
-class Set : public detail::Collection {
+class Set : public detail::KeyedCollection {
  public:
   using stored_key = Key;
   using stored_type = void;
   static std::string_view stored_kind() { return "Set"; }
-  using Collection::Collection;
+  using KeyedCollection::KeyedCollection;
 
   bool contains(const Context& ctx, const KeyView<Key>& key) const {
     return rows(ctx).at(key).find().has_value();
   }
 
-  // Returns false if the set already had the key.
+  // Returns false if the set already had the key, which then keeps its expiry.
   bool insert(Context& ctx, const KeyView<Key>& key) const {
-    detail::RowAccess access = rows(ctx);
+    detail::RowAccess access = rows_to_write(ctx);
     if (access.at(key).find()) return false;
     access.put({});
     return true;

@@ -134,7 +134,10 @@ PyObject* seek_row(const shoal_turn& turn, PyObject* arguments) {
 
 PyObject* put_row(const shoal_turn& turn, PyObject* arguments) {
   shoal_row row{};
-  if (!PyArg_ParseTuple(arguments, "O&O&", borrow_bytes, &row.key, borrow_bytes, &row.value)) return nullptr;
+  std::int64_t expires_ms = -1;
+  if (!PyArg_ParseTuple(arguments, "O&O&l", borrow_bytes, &row.key, borrow_bytes, &row.value, &expires_ms))
+    return nullptr;
+  if (expires_ms >= 0) return status_of(turn.effects->row_put_expiring(&turn, &row, expires_ms));
   return status_of(turn.effects->row_put(&turn, &row));
 }
 

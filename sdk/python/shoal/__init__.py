@@ -11,9 +11,9 @@ from ._entity import Entity, flow, handler, on_alarm, on_reminder, on_reply, on_
 from ._errors import AskError, DecodeError, EffectError, Retry
 from ._foreign_key_join import ForeignKeyJoin
 from ._hooks import on_load, on_unload
-from ._join import Join
+from ._join import Join, UnorderedJoin
 from ._referenced import Referenced
-from ._rows import Deque, Map
+from ._rows import Deque, Map, Set
 from ._versions import Version
 from ._windows import Window, Windows
 
@@ -30,6 +30,8 @@ __all__ = [
     "Record",
     "Referenced",
     "Retry",
+    "Set",
+    "UnorderedJoin",
     "Version",
     "Window",
     "Windows",

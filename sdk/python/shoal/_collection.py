@@ -7,16 +7,20 @@ from typing import Any
 import msgspec
 
 from ._codec import DECODE_ERRORS, to_builtins
-from ._errors import Status, refused
+from ._errors import EffectError, Status, refused
 from ._round_trip import check_round_trip
 from ._row_keys import KeyCodec, decode_parts
 from ._stored import RowCodec, Unknown, split_unknown
-from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, Row, Turn
+from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, PERMANENT, Row, Turn
 from ._versions import Version
 
 # Sorts after all keys of a collection.
 END = b"\xff"
 IMMUTABLE = frozenset({int, float, str, bool, bytes, type(None)})
+EXPIRY_REFUSALS = {
+    "unsupported": "rows that expire need cluster version 4: run `shoal cluster raise-version 4`",
+    "invalid_argument": "the input is late: it is further behind the watermark than the time to live",
+}
 
 _thread = threading.local()
 
@@ -33,7 +37,7 @@ class TurnRows:
         # The names of the operators that this alarm has visited, and the work that they have done.
         self.closed: list[str] = []
         self.steps = self.bytes = 0
-        # What each Windows has done with the turn's input, until that has been reported.
+        # What each operator has done with the turn's input, until that has been reported.
         self.inputs: dict[Any, Any] = {}
 
     def __enter__(self) -> None:
@@ -53,12 +57,24 @@ def current_rows() -> TurnRows:
     return rows
 
 
+def timed_turn(turn: Turn, name: str) -> tuple[int, int]:
+    """Return the event time and the watermark of the turn in which a collection gets input."""
+    _, time, watermark = turn._times()
+    if watermark < 0:
+        raise EffectError(
+            f"'{name}' needs a timed turn: set `time` in the type's sources, or its `upstream`, "
+            "and check ctx.is_timed for other input"
+        )
+    return time, watermark
+
+
 class Collection:
     """Keys are whole row keys, which begin with `_prefix`."""
 
     _kind: str
     # The stored shapes of the key's parts, if they are not those of its classes.
     _key_shapes: list[dict[str, Any]] | None = None
+    _time_to_live_ms = 0
 
     def __init__(
         self, key: object, value: object, name: str | None, older: Iterable[Version[Any, Any]]
@@ -120,12 +136,17 @@ class Collection:
             values[key] = self, value, encoded, unknown
         return value
 
+    def _expiry(self, turn: Turn) -> int:
+        if not self._time_to_live_ms:
+            return PERMANENT
+        return min(timed_turn(turn, self._name)[0] + self._time_to_live_ms, 2**63 - 1)
+
     def _put(self, key: bytes, value: object) -> None:
         rows = current_rows()
         former = rows.values.get(key)
         # Assigning the object that was read is an update, which keeps its unknown fields.
         unknown = former[3] if former and former[1] is value else {}
-        encoded = self._store(rows.turn, key, value, unknown)
+        encoded = self._store(rows.turn, key, value, unknown, self._expiry(rows.turn))
         if former or type(value) not in IMMUTABLE:
             rows.values[key] = self, value, encoded, unknown
 
@@ -136,21 +157,25 @@ class Collection:
                 return check_round_trip(value, self._codec.convert(data))
         except (*DECODE_ERRORS, TypeError):
             pass  # `_store` reports it
-        self._store(turn, key, value, unknown)
+        self._store(turn, key, value, unknown, self._expiry(turn))
 
-    def _store(self, turn: Turn, key: bytes, value: object, unknown: Unknown) -> bytes:
+    def _store(
+        self, turn: Turn, key: bytes, value: object, unknown: Unknown, expiry: int = PERMANENT
+    ) -> bytes:
         """Write a row, and return its plain encoding."""
         try:
             stored = self._codec.to_row(encoded := self._codec.checked(value), unknown)
         except (*DECODE_ERRORS, TypeError, OverflowError) as error:
             raise TypeError(f"{self._label(key)} cannot be stored: {error}") from error.__cause__
-        self._store_encoded(turn, key, stored)
+        self._store_encoded(turn, key, stored, expiry)
         return encoded
 
-    def _store_encoded(self, turn: Turn, key: bytes, stored: bytes) -> None:
-        if status := turn._row_put(key, stored):
-            reason = "its key exceeds 1,024 bytes, or the turn exceeds journal.turn_size_max"
-            raise refused(status, f"write {self._label(key)}", too_large=reason)
+    def _store_encoded(self, turn: Turn, key: bytes, stored: bytes, expiry: int = PERMANENT) -> None:
+        if status := turn._row_put(key, stored, expiry):
+            reasons = {"too_large": "its key exceeds 1,024 bytes, or the turn exceeds journal.turn_size_max"}
+            if expiry != PERMANENT and turn._row_seek(self._prefix, EQUAL) == Status.NOT_FOUND:
+                reasons |= EXPIRY_REFUSALS
+            raise refused(status, f"write {self._label(key)}", **reasons)
 
     def _erase(self, key: bytes) -> bool:
         rows = current_rows()

@@ -320,6 +320,10 @@ class Context(Turn, Generic[Settings]):
                 wrong_phase="only a @shoal.handler or an alarm's turn can",
             )
 
+    def accept(self) -> None:
+        """Take this turn's input even if it is behind the watermark, which would otherwise make it late."""
+        self._accept()
+
     def reject(self, reason: str) -> None:
         """Make this turn's message a dead letter. The turn's changes and effects are kept."""
         if status := self._dead_letter(reason):

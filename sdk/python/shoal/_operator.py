@@ -10,8 +10,8 @@ from datetime import timedelta
 from typing import Any, ClassVar, TypeVar
 
 from ._codec import MS
-from ._collection import Collection, current_rows
-from ._errors import EffectError, refused
+from ._collection import Collection, current_rows, timed_turn
+from ._errors import refused
 from ._turn import Row
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -50,12 +50,7 @@ class Operator(Collection, ABC):
     def _input_times(self) -> tuple[int, int]:
         """Return the event time and the watermark of the turn's input."""
         rows = current_rows()
-        _, time, watermark = rows.turn._times()
-        if watermark < 0:
-            raise EffectError(
-                f"'{self._name}' needs a timed turn: set `time` in the type's sources, or its `upstream`, "
-                "and check ctx.is_timed for other input"
-            )
+        time, watermark = timed_turn(rows.turn, self._name)
         if self._name in rows.closed:
             raise RuntimeError(f"declare '{self._name}' after the windows or joins whose results it takes")
         return time, watermark
@@ -88,8 +83,8 @@ class Operator(Collection, ABC):
 
 
 def report_inputs(entity: Any) -> None:
-    """Give the early results of the windows that the method which has just returned has changed."""
+    """Give the immediate results of the operators that the method which has just returned has fed."""
     inputs = current_rows().inputs
     while inputs:
-        windows = next(iter(inputs))
-        windows._report(entity, inputs.pop(windows))
+        operator = next(iter(inputs))
+        operator._report(entity, inputs.pop(operator))

@@ -1,10 +1,13 @@
-"""Map and Deque, the large collections of a durable entity."""
+"""Map, Set and Deque, the large collections of a durable entity."""
 
-from collections.abc import Iterable, Iterator, MutableMapping
+from collections.abc import Iterable, Iterator, MutableMapping, MutableSet
+from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast
 
-from ._collection import END, Collection
+from ._collection import END, Collection, current_rows
+from ._operator import whole_ms
 from ._row_keys import decode_parts, encode_integer
+from ._stored import EmptyCodec
 from ._turn import AT_OR_AFTER, BEFORE, Row
 from ._versions import Version
 
@@ -12,36 +15,14 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 
-class Map(Collection, MutableMapping[K, V]):
-    """A sorted dictionary whose entries are stored as rows, so that a turn pays only for those that it uses.
+class Keyed(Collection, Generic[K]):
+    """What Map and Set have in common."""
 
-    Assign it to an attribute of an entity's class, without an annotation. `key` is int, str, datetime (stored
-    in milliseconds) or a tuple of these, and `value` is any type that a field can have. `name` identifies the
-    stored rows, and defaults to the attribute's name. `older` has a `Version` for each former type of the
-    values: a row is migrated whenever it is read, and is rewritten only when it changes.
-
-    A value that a turn changes in place is written back. Each access takes O(log n) time, but `len` takes
-    O(n). A key or value of the wrong type raises TypeError, and any use outside a turn RuntimeError.
-    """
-
-    _kind = "Map"
-
-    def __init__(
-        self, key: type[K], value: type[V], *, name: str | None = None, older: Iterable[Version[Any, V]] = ()
-    ) -> None:
-        super().__init__(key, value, name, older)
-
-    def __getitem__(self, key: K) -> V:
-        if row := self._seek(self._row_key(key)):
-            return cast(V, self._value_of(row))
-        raise KeyError(key)
-
-    def __setitem__(self, key: K, value: V) -> None:
-        self._put(self._row_key(key), value)
-
-    def __delitem__(self, key: K) -> None:
-        if not self._erase(self._row_key(key)):
-            raise KeyError(key)
+    def _expire_after(self, time_to_live: timedelta | None) -> None:
+        if time_to_live is not None:
+            self._time_to_live_ms = whole_ms(time_to_live, "time_to_live")
+            if self._time_to_live_ms <= 0:
+                raise ValueError("`time_to_live` must be positive")
 
     def __contains__(self, key: object) -> bool:
         return self._seek(self._row_key(key)) is not None
@@ -54,6 +35,53 @@ class Map(Collection, MutableMapping[K, V]):
 
     def __len__(self) -> int:
         return sum(1 for _ in self._scan())
+
+    def clear(self) -> None:
+        """Remove all entries, without decoding them."""
+        self._erase_all()
+
+
+class Map(Keyed[K], MutableMapping[K, V]):
+    """A sorted dictionary whose entries are stored as rows, so that a turn pays only for those that it uses.
+
+    Assign it to an attribute of an entity's class, without an annotation. `key` is int, str, datetime (stored
+    in milliseconds) or a tuple of these, and `value` is any type that a field can have. `name` identifies the
+    stored rows, and defaults to the attribute's name. `older` has a `Version` for each former type of the
+    values: a row is migrated whenever it is read, and is rewritten only when it changes.
+
+    A value that a turn changes in place is written back. Each access takes O(log n) time, but `len` takes
+    O(n). A key or value of the wrong type raises TypeError, and any use outside a turn RuntimeError.
+
+    With `time_to_live`, an entry is absent for input that is more than that later than its last write, in
+    event time. The host deletes it once the watermark is that far too. Only a timed turn can then write, and
+    its input is late if the watermark has already passed the entry's expiry.
+    """
+
+    _kind = "Map"
+
+    def __init__(
+        self,
+        key: type[K],
+        value: type[V],
+        *,
+        name: str | None = None,
+        older: Iterable[Version[Any, V]] = (),
+        time_to_live: timedelta | None = None,
+    ) -> None:
+        super().__init__(key, value, name, older)
+        self._expire_after(time_to_live)
+
+    def __getitem__(self, key: K) -> V:
+        if row := self._seek(self._row_key(key)):
+            return cast(V, self._value_of(row))
+        raise KeyError(key)
+
+    def __setitem__(self, key: K, value: V) -> None:
+        self._put(self._row_key(key), value)
+
+    def __delitem__(self, key: K) -> None:
+        if not self._erase(self._row_key(key)):
+            raise KeyError(key)
 
     def range(self, start: K | None = None, stop: K | None = None) -> Iterator[tuple[K, V]]:
         """Yield the items with `start <= key < stop` in order. The map may be changed meanwhile."""
@@ -73,9 +101,34 @@ class Map(Collection, MutableMapping[K, V]):
         row = self._seek(self._row_key(key), AT_OR_AFTER)
         return row and (self._key_of(row), self._value_of(row))
 
-    def clear(self) -> None:
-        """Remove all entries, without decoding them."""
-        self._erase_all()
+
+class Set(Keyed[K], MutableSet[K]):
+    """A sorted set whose keys are stored as rows, with the rules of `Map`."""
+
+    _kind = "Set"
+
+    def __init__(
+        self, key: type[K], *, name: str | None = None, time_to_live: timedelta | None = None
+    ) -> None:
+        super().__init__(key, None, name, ())
+        self._codec = EmptyCodec()
+        self._expire_after(time_to_live)
+
+    def add(self, key: K) -> bool:  # type: ignore[override]
+        """Insert a key. Returns False if the set already had it; the key then keeps its expiry."""
+        turn, row_key = current_rows().turn, self._row_key(key)
+        expiry = self._expiry(turn)
+        if is_new := not self._seek(row_key):
+            self._store_encoded(turn, row_key, b"", expiry)
+        return is_new
+
+    def discard(self, key: K) -> None:
+        """Remove a key if it is present."""
+        self._erase(self._row_key(key))
+
+    @classmethod
+    def _from_iterable(cls, keys: Iterable[Any]) -> Any:
+        return set(keys)  # the result of an operator such as `&`
 
 
 class Deque(Collection, Generic[V]):

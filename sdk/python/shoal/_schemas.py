@@ -12,7 +12,7 @@ from ._codec import encode
 from ._entity_type import EntityType
 from ._fields import is_model
 from ._row_keys import INT64, TIME
-from ._stored import STRUCTS, removed_fields
+from ._stored import STRUCTS, NoValue, removed_fields
 from ._turn import BYTES
 from ._types import Converter, adapter_of, is_optional, stand_in, with_stand_ins
 from ._versions import Versions
@@ -25,6 +25,7 @@ KINDS: dict[type, str] = {
     inspect.FloatType: "double",
     inspect.StrType: "string",
     inspect.DateTimeType: "time",
+    NoValue: "none",
 }
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ._context import Context
 from ._errors import Status
-from ._turn import AFTER, BEFORE, EQUAL, Ask, Headers, RawRecord, Row
+from ._turn import AFTER, BEFORE, EQUAL, PERMANENT, Ask, Headers, RawRecord, Row
 
 KEY_BYTES_MAX = 1024
 
@@ -22,9 +22,18 @@ class Stored:
     # By name: the due time and interval in ms, and the continuation's id and payload.
     reminders: dict[str, tuple[int, int, int, bytes]] = field(default_factory=dict)
     alarm_ms: int | None = None
+    expiries: dict[bytes, int] = field(default_factory=dict)  # by the row's key, in ms
 
     def copy(self) -> "Stored":
-        return Stored(self.state, self.rows.copy(), self.reminders.copy(), self.alarm_ms)
+        return Stored(
+            self.state, self.rows.copy(), self.reminders.copy(), self.alarm_ms, self.expiries.copy()
+        )
+
+    def drop_expired(self, horizon_ms: int) -> "Stored":
+        if expired := {key for key, expires_ms in self.expiries.items() if expires_ms < horizon_ms}:
+            self.rows = [row for row in self.rows if row[0] not in expired]
+            self.expiries = {key: self.expiries[key] for key in self.expiries.keys() - expired}
+        return self
 
 
 @dataclass
@@ -133,18 +142,31 @@ class SimulatedTurn(Context[Any]):
     def _row_seek(self, key: bytes, direction: int) -> Row | int:
         rows = self.stored.rows
         at = bisect.bisect_left(rows, (key + b"\0" * (direction == AFTER),)) - (direction == BEFORE)
-        is_found = 0 <= at < len(rows) and (direction != EQUAL or rows[at][0] == key)
-        return rows[at] if is_found else Status.NOT_FOUND
+        while 0 <= at < len(rows) and (direction != EQUAL or rows[at][0] == key):
+            if (
+                not self.input.is_timed
+                or self.stored.expiries.get(rows[at][0], 2**63) >= self.input.watermark_ms
+            ):
+                return rows[at]
+            at += -1 if direction == BEFORE else 1
+        return Status.NOT_FOUND
 
-    def _row_put(self, key: bytes, value: bytes) -> int:
+    def _row_put(self, key: bytes, value: bytes, expires_ms: int) -> int:
         if len(key) > KEY_BYTES_MAX:
             return Status.TOO_LARGE
+        if PERMANENT < expires_ms < self.input.watermark_ms:
+            self.is_late = True
+            return Status.INVALID_ARGUMENT
+        self.stored.expiries.pop(key, None)  # so that the next call finds a row that has expired
         self._row_erase(key)
         bisect.insort(self.stored.rows, (key, value))
+        if expires_ms != PERMANENT:
+            self.stored.expiries[key] = expires_ms
         return Status.OK
 
     def _row_erase(self, key: bytes) -> int:
         if self._row_seek(key, EQUAL) == Status.NOT_FOUND:
             return Status.NOT_FOUND
         del self.stored.rows[bisect.bisect_left(self.stored.rows, (key,))]
+        self.stored.expiries.pop(key, None)
         return Status.OK

@@ -239,3 +239,19 @@ class RowCodec:
             return stored
         older = {number: versions.revert(number, encoded) for number in versions.revertible}
         return VERSIONED + msgspec.msgpack.encode({versions.current: stored} | older)
+
+
+class NoValue(inspect.NoneType):
+    """The type of the value of a set's row, which has no bytes."""
+
+
+class EmptyCodec(RowCodec):
+    def __init__(self) -> None:
+        super().__init__(None, "a value of a Set")
+        self.info = NoValue()
+
+    def decode(self, stored: bytes) -> tuple[Any, bytes, Unknown]:
+        return None, stored, {}
+
+    def to_row(self, encoded: bytes, unknown: Unknown) -> bytes:
+        return b""

@@ -5,6 +5,8 @@ from types import EllipsisType
 
 BYTES, JSON, MSGPACK = range(3)
 EQUAL, AT_OR_AFTER, AFTER, BEFORE = range(4)
+# The expiry of a row that has none.
+PERMANENT = -1
 
 Row = tuple[bytes, bytes]
 Headers = tuple[tuple[str, str | bytes | None], ...]
@@ -66,6 +68,6 @@ class Turn(ABC):
     @abstractmethod
     def _row_seek(self, key: bytes, direction: int) -> Row | int: ...
     @abstractmethod
-    def _row_put(self, key: bytes, value: bytes) -> int: ...
+    def _row_put(self, key: bytes, value: bytes, expires_ms: int) -> int: ...
     @abstractmethod
     def _row_erase(self, key: bytes) -> int: ...

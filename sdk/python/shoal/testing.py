@@ -88,6 +88,7 @@ class Kit:
         for cls, senders in (upstream or {}).items():
             self._upstream[cls.__type_name__].update(sender.__type_name__ for sender in senders)
         self._lateness, self._now_ms, self._watermark_ms = lateness, to_ms(now), 0
+        self._horizon_ms = 0  # the watermark before the alarms that are firing
         self._stored: dict[tuple[str, bytes], Stored] = {}
         self._workers: set[tuple[str, bytes]] = set()  # as `start` and `send` have named them
         self._queue: deque[Input] = deque()
@@ -172,7 +173,7 @@ class Kit:
             collection._key_of(row): collection._codec.decode(row[1])[0]
             for name, one in self._types.items()
             if one.collections.get(collection._name) is collection
-            for row in self._stored.get((name, encode_id(id)), Stored()).rows
+            for row in self._stored.get((name, encode_id(id)), Stored()).drop_expired(self._horizon_ms).rows
             if row[0].startswith(collection._prefix)
         }
 
@@ -228,9 +229,9 @@ class Kit:
         self._now_ms = end_ms
 
     def advance_watermark(self, time: datetime | int) -> None:
-        """Close the windows that end by `time` (an int is Unix ms), and make further input for them late."""
+        """End the windows and rows that are due by `time` (an int is Unix ms), and make their input late."""
         self._fire_alarms(to_ms(time))
-        self._watermark_ms = max(self._watermark_ms, to_ms(time))
+        self._horizon_ms = self._watermark_ms = max(self._watermark_ms, to_ms(time))
 
     def close_windows(self) -> None:
         """Advance the watermark until all windows of the pipeline have closed."""
@@ -284,7 +285,7 @@ class Kit:
         name, key = input.type_name, (input.type_name, input.id)
         input.is_for_worker = key in self._workers
         before = self._stored.get(key, Stored())
-        stored = stored or before.copy()
+        stored = (stored or before.copy()).drop_expired(self._horizon_ms)
         turn: SimulatedTurn = self._turn_classes[name](input, stored, self._now_ms, self._addresses)
         index = input.turn
         if isinstance(index, str):

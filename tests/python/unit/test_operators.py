@@ -121,6 +121,89 @@ def test_a_join(kit_of, before, after, count):
     assert not kit.rows(Pairs.join, "a")
 
 
+@pytest.mark.parametrize("seed", range(30))
+def test_both_joins_equal_their_models(kit_of, seed):
+    """Some seeds leave the entity empty between items, some are behind, and some exceed a turn's budget."""
+    below, ordered, unordered, added = random.Random(seed).randrange, [], [], []
+    low, stride, behind = below(20) - 14, (2, 6, 40)[seed % 3], seed % 2 * 12
+    high, padding = low + below(16), "x" * (0 if seed % 5 else 12_000)
+
+    class Pairs(shoal.Entity):
+        join = shoal.Join(tuple[int, str], int, before=-low * MS, after=high * MS)
+        eager = shoal.UnorderedJoin(tuple[int, str], int, before=-low * MS, after=high * MS)
+
+        @shoal.handler
+        def item(self, ctx, index: int):
+            joins, time = (self.join, self.eager), to_ms(ctx.event_time)
+            (is_taken,) = {
+                one.add_right(index) if index % 2 else one.add_left((index, padding)) for one in joins
+            }
+            if is_taken:
+                queued = max(time, watermark + lead)
+                added.append((queued, index, time, time + max(-low if index % 2 else high, 0)))
+
+        @join.matched
+        def in_order(self, ctx, left, right):
+            ordered.append((left[0], right, to_ms(ctx.event_time)))
+
+        @eager.matched
+        def on_arrival(self, ctx, left, right):
+            unordered.append((left[0], right))
+
+    kit, watermark = kit_of(Pairs), 100
+    for count in range(60):
+        kit.advance_watermark(watermark := watermark + below(2) * below(stride))
+        time, lead = from_ms(watermark + below(10 + behind) - behind), below(2) * below(behind + 1)
+        kit._watermark_ms += lead  # that of a partition that is ahead
+        kit.send(Pairs.item, "a", 2 * count + below(2), timestamp=time)
+        kit._watermark_ms -= lead
+    on_arrival = len(unordered)
+    kit.advance_watermark(watermark + 100)
+
+    in_order, pairs = [], []
+    for position, (queued, index, time, _) in enumerate(added := sorted(added)):
+        for its_queued, other, its_time, end in sorted(added[:position], key=lambda one: one[2]):
+            left, right, distance = (
+                (other, index, time - its_time) if index % 2 else (index, other, its_time - time)
+            )
+            if (index + other) % 2 and low <= distance <= high:
+                in_order += [(left, right, queued)] * (end >= queued)
+                pairs += [(left, right)] * (max(end, its_queued) >= queued)
+    assert ordered == in_order
+    assert sorted(unordered) == sorted(pairs) and (padding or on_arrival == len(pairs))
+    assert behind or len(pairs) == len(in_order)
+    assert len(added) + len(kit.late) == 60
+    assert not kit.rows(Pairs.join, "a") and not kit.rows(Pairs.eager, "a")
+
+
+def test_an_item_may_arrive_between_the_alarms_of_one_with_very_many_pairs(kit_of):
+    pairs, fails = [], True
+
+    class Pairs(shoal.Entity):
+        join = shoal.UnorderedJoin(int, int, before=10 * MS, after=10 * MS)
+
+        @shoal.handler
+        def item(self, ctx, index: int):
+            self.join.add_right(index) if index == 100 else self.join.add_left(index)
+
+        @join.matched
+        def both(self, ctx, left, right):
+            if fails and left == 63:
+                raise ValueError("not yet")
+            pairs.append(left)
+
+    kit = kit_of(Pairs)
+    for index in (*range(70), 100):
+        kit.send(Pairs.item, "a", index, timestamp=from_ms(10))
+    assert not pairs
+    with pytest.raises(ValueError, match="not yet"):
+        kit.advance_watermark(11)
+    kit.send(Pairs.item, "a", 70, timestamp=from_ms(5))
+    fails = False
+    kit.advance_watermark(21)
+    assert pairs == list(range(71)) and not kit.rows(Pairs.join, "a")
+
+
 def test_a_bad_shape_is_refused():
     for shape in (
         {},

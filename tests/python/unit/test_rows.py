@@ -1,4 +1,5 @@
-"""Goal: Map and Deque act like dict and deque. Method: the same random operations on both, in many turns."""
+"""Goal: Map, Set and Deque act like dict, set and deque, except that entries may expire. Method: the same
+random operations on both, in many turns."""
 
 import collections
 import random
@@ -6,6 +7,7 @@ from dataclasses import dataclass
 
 import pytest
 import shoal
+from shoal._codec import MS, from_ms
 from shoal._row_keys import KeyCodec, decode_parts
 
 
@@ -74,6 +76,78 @@ def test_map(turn_with):
         lambda rows, n: (dict(rows), len(rows), bool(rows), n * 100 in rows, rows.get(n * 100)),
     ]
     compare(turn_with(shoal.Map(int, list[int])), {}, operations, seed=1)
+
+
+def test_set(turn_with):
+    operations = [
+        lambda rows, n: (n in rows, rows.add(n))[0],
+        lambda rows, n: rows.remove(n) if n > 0 else rows.discard(n) if n else rows.clear(),
+        lambda rows, n: (sorted(rows), len(rows), bool(rows), rows & {1, n}),
+    ]
+    compare(turn_with(shoal.Set(int)), set(), operations, seed=1)
+
+
+class Recent(shoal.Entity):
+    times = shoal.Map(int, list[int], time_to_live=10 * MS)
+    seen = shoal.Set(int, time_to_live=10 * MS)
+
+    @shoal.handler
+    def write(self, ctx, key: int):
+        (times := self.times.setdefault(key, [])).append(key)
+        ctx.emit("out", [len(times), self.seen.add(key)])
+
+    @shoal.handler
+    def read(self, ctx):
+        ctx.emit("out", [list(self.times), list(reversed(self.times)), 3 in self.times])
+        self.seen.discard(1)
+
+    @shoal.handler
+    def pay(self, ctx, key: int):
+        ctx.accept()
+        if self.seen.add(key):
+            ctx.emit("out", key)
+
+
+def outputs(kit, to, *inputs):
+    for time, body in inputs:
+        kit.send(to, "a", body, timestamp=from_ms(time))
+    return [value for _, value in kit.emitted.pop("out", [])]
+
+
+def test_an_entry_expires_after_its_last_write(kit_of):
+    kit = kit_of(Recent)
+    written = outputs(kit, Recent.write, (0, 7), (10, 7), (11, 7))
+    assert written == [[1, True], [2, False], [3, True]]
+    kit.advance_watermark(21)
+    assert (kit.rows(Recent.times, "a"), kit.rows(Recent.seen, "a")) == ({7: [7, 7, 7]}, {7: None})
+    kit.advance_watermark(22)
+    assert not kit.rows(Recent.times, "a") and not kit.rows(Recent.seen, "a")
+    for handler in (Recent.write, Recent.pay):
+        with pytest.raises(shoal.EffectError, match="needs a timed turn: set `time`"):
+            kit.ask(handler, "a", 7)
+    with pytest.raises(ValueError, match="must be positive"):
+        shoal.Set(int, time_to_live=0 * MS)
+
+
+def test_an_entry_that_has_expired_for_one_input_remains_for_an_earlier_one(kit_of):
+    kit = kit_of(Recent)
+    outputs(kit, Recent.write, (0, 1), (5, 2), (0, 3), (5, 4), (0, 5))
+    assert outputs(kit, Recent.read, (11, None)) == [[[2, 4], [4, 2], False]]
+    assert 1 in kit.rows(Recent.seen, "a")
+    assert outputs(kit, Recent.read, (10, None)) == [[[1, 2, 3, 4, 5], [5, 4, 3, 2, 1], True]]
+    assert outputs(kit, Recent.write, (11, 3)) == [[1, True]]
+    assert list(kit.rows(Recent.seen, "a")) == [2, 3, 4, 5]
+
+
+def test_a_copy_whose_original_has_expired_is_late_even_if_accepted(kit_of):
+    kit = kit_of(Recent)
+    assert outputs(kit, Recent.pay, (5, 1)) == [1]
+    kit.advance_watermark(15)
+    assert outputs(kit, Recent.pay, (5, 1), (5, 2)) == [2] and not kit.late
+    kit.advance_watermark(16)
+    assert not outputs(kit, Recent.pay, (5, 1))
+    assert not outputs(kit, Recent.write, (15, 3))  # a write does not accept the input
+    assert len(kit.late) == 2
 
 
 def test_keys_are_sorted(turn_with):

@@ -60,6 +60,7 @@ class Total:
 class Sample(shoal.Entity):
     count: int = 0
     map = shoal.Map(int, int)
+    set = shoal.Set(int)
     deque = shoal.Deque(int)
     hours = shoal.Windows(Total, every=timedelta(hours=1))
     days = shoal.Windows(Total, every=timedelta(days=1), offset=timedelta(hours=-8))
@@ -68,6 +69,7 @@ class Sample(shoal.Entity):
     def item(self, ctx, item: Item):
         self.count += 1
         self.map[item.number] = self.count
+        self.set.add(item.number)
         (self.deque.appendleft if item.number < 0 else self.deque.append)(item.number)
         self.hours.current.sum += item.number
         self.days.current.sum += item.number
@@ -131,7 +133,6 @@ def test_an_entity_writes_and_reads_its_state_and_rows(kit_of):
     assert dict(stored.rows) == {
         row["collection"].encode() + b"\0" + bytes.fromhex(row["key"]): bytes.fromhex(row["value"])
         for row in entity["rows"]
-        if row["collection"] != "set"  # only C++ has sets
     }
 
     assert msgspec.json.decode(kit.ask(Sample.contents, "a")) == entity["contents"]

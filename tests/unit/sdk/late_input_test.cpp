@@ -168,6 +168,22 @@ TEST_F(LateInput, KafkaStreamsJoinsWithinTheWindow) {
   EXPECT_THAT(kit.describe_rows("key"), testing::IsEmpty());
 }
 
+TEST_F(LateInput, AStragglerDoesNotReplaceAnItemThatHasExpiredOnlyForIt) {
+  script.declared.unordered = {"unordered", {.from = -10ms, .to = 10ms}};
+  script.on_item = [&](Context& ctx, const Operators& all, const Item& item) {
+    if (item.kind == holds && is_holding) return ctx.stash();
+    const auto pair = [&](const Item& left, const Item&) { changes.push_back({left.id}); };
+    item.kind == holds ? all.unordered.add_right(ctx, item, pair) : all.unordered.add_left(ctx, item, pair);
+    if (!is_holding) ctx.unstash();
+  };
+  feed(12, 0, holds);
+  feed(5, 1);
+  advance(20);
+  is_holding = false;
+  feed(5, 2);
+  EXPECT_THAT(changes, testing::UnorderedElementsAre(Output{1}, Output{2}));
+}
+
 TEST_F(LateInput, AStrictOperatorMakesTheWholeTurnLate) {
   advance(5);
   add = [](Context& ctx, const Operators& all, const Item& item) {
@@ -187,6 +203,22 @@ TEST_F(LateInput, AnExpiryDoesNotHideALateRecord) {
   };
   EXPECT_FALSE(feed(9));
   EXPECT_TRUE(feed(10));
+}
+
+TEST_F(LateInput, ACopyWhoseOriginalHasExpiredIsLateEvenIfAccepted) {
+  add = [&](Context& ctx, const Operators& all, const Item& item) {
+    if (item.kind == 0) ctx.accept();
+    if (all.seen.insert(ctx, item.id)) changes.push_back({item.id});
+  };
+  EXPECT_TRUE(feed(5, 1));
+  advance(15);
+  EXPECT_TRUE(feed(5, 1));
+  EXPECT_TRUE(feed(5, 2));
+  advance(16);
+  EXPECT_FALSE(feed(5, 1));
+  EXPECT_EQ(changes, (Results{{1}, {2}}));
+  EXPECT_FALSE(feed(15, 3, 1));  // a write does not accept the input
+  EXPECT_THAT(kit.describe_rows("key"), testing::IsEmpty());
 }
 
 TEST_F(LateInput, TheAdviceForTooManyStepsWorks) {

@@ -16,6 +16,7 @@
 #include "shoal/sequence.hpp"
 #include "shoal/shoal.hpp"
 #include "shoal/testkit.hpp"
+#include "shoal/unordered_join.hpp"
 #include "shoal/windows.hpp"
 
 namespace shoal::tests {
@@ -48,7 +49,10 @@ struct Operators {
   Join<Item, Item> join{"join", {.from = 0ms, .to = 10ms}};
   Sequence<Item> sequence{"sequence", "AB", 10ms};
   Expiry expiry{"expiry"};
-  SHOAL_FIELDS(Operators, windows, sorted, join, sequence, expiry)
+  UnorderedJoin<Item, Item> unordered{"unordered", {.from = 0ms, .to = 10ms}};
+  Map<std::int64_t, std::int64_t> counts{"counts", {.time_to_live = 10ms}};
+  Set<std::int64_t> seen{"seen", {.time_to_live = 10ms}};
+  SHOAL_FIELDS(Operators, windows, sorted, join, sequence, expiry, unordered, counts, seen)
 
   void count(Context& ctx, const Item& item) const {
     windows.add(ctx, [&](Ids& ids) { ids.all.push_back(item.id); });

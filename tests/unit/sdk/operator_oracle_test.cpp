@@ -290,5 +290,151 @@ TEST_P(OperatorOracle, InOrderFeedsExpiry) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, OperatorOracle, testing::Range(0U, 35U));
 
+// Both joins get the same input: out of order, partly behind the watermark, and partly held up as if its
+// partition were slow. Some seeds leave the entity empty between items, and some exceed a turn's budget.
+class JoinOracle : public testing::TestWithParam<unsigned> {
+ protected:
+  struct Added {
+    Item item;
+    std::int64_t watermark;
+    std::uint64_t origin;
+    bool is_matched = false;
+  };
+
+  int below(int limit) { return static_cast<int>(random() % static_cast<unsigned>(limit)); }
+  JoinInterval partners_of(const Added& one) const {
+    return one.item.kind == 0 ? interval : JoinInterval{-interval.to, -interval.from};
+  }
+  std::int64_t end_of(const Added& one) const {
+    return one.item.time + std::max(partners_of(one).to, 0ms).count();
+  }
+  bool are_near(const Added& one, const Added& other) const {
+    const Milliseconds distance{other.item.time - one.item.time};
+    return one.item.kind != other.item.kind && distance >= partners_of(one).from &&
+           distance <= partners_of(one).to;
+  }
+  static Output pair_of(const Added& one, const Added& other) {
+    return one.item.kind == 0 ? Output{one.item.id, other.item.id} : Output{other.item.id, one.item.id};
+  }
+
+  // Each result of a Join in its order: the ids, or -1 for none, and then the event time.
+  std::vector<Output> sequential_join() const {
+    std::multimap<std::pair<std::int64_t, std::uint64_t>, Added> queued;
+    for (const Added& one : added) queued.insert({{one.watermark, one.origin}, one});
+    // By end, time, origin, arrival and side.
+    std::map<std::tuple<std::int64_t, std::int64_t, std::uint64_t, int, int>, Added> waiting;
+    std::vector<Output> results;
+    const auto expire_before = [&](std::int64_t time) {
+      for (; !waiting.empty() && end_of(waiting.begin()->second) < time; waiting.erase(waiting.begin())) {
+        const Added& one = waiting.begin()->second;
+        if (one.is_matched) continue;
+        results.push_back(pair_of(one, {{.id = -1}, 0, 0}));
+        results.back().push_back(std::max(end_of(one), one.watermark));
+      }
+    };
+    for (auto& [order, own] : queued) {
+      expire_before(own.watermark);
+      int arrival = 0;
+      for (auto& [key, other] : waiting) {
+        if (other.item.kind == own.item.kind && other.item.time == own.item.time &&
+            other.origin == own.origin)
+          arrival = std::get<3>(key) + 1;
+        if (!are_near(own, other)) continue;
+        own.is_matched = other.is_matched = true;
+        results.push_back(pair_of(own, other));
+        results.back().push_back(own.watermark);
+      }
+      waiting.insert({{end_of(own), own.item.time, own.origin, arrival, own.item.kind}, own});
+    }
+    expire_before(INT64_MAX);
+    return results;
+  }
+
+  std::vector<Output> all_pairs() const {
+    const auto outlasts = [&](const Added& one, const Added& other) {
+      return std::max(end_of(one), one.watermark) >= other.watermark;
+    };
+    std::vector<Output> pairs;
+    for (const Added& left : added) {
+      for (const Added& right : added) {
+        if (left.item.kind == 0 && are_near(left, right) && outlasts(left, right) && outlasts(right, left))
+          pairs.push_back(pair_of(left, right));
+      }
+    }
+    return pairs;
+  }
+
+  auto collector() {
+    return [this](const Item& left, const Item& right) { unordered.push_back({left.id, right.id}); };
+  }
+
+  void add(Context& ctx, const Operators& all, const Item& item) {
+    if (is_holding) return ctx.stash();
+    if (item.id < 0) return ctx.unstash();
+    const bool is_taken = item.kind == 0 ? all.join.add_left(ctx, item) : all.join.add_right(ctx, item);
+    EXPECT_EQ(is_taken, item.kind == 0 ? all.unordered.add_left(ctx, item, collector())
+                                       : all.unordered.add_right(ctx, item, collector()));
+    if (is_taken) added.push_back({item, ms_of(ctx.watermark()), ctx.origin()});
+  }
+
+  void release(Context& ctx, const Operators& all) {
+    const auto report = [&](const Item& left, const Item& right) {
+      ordered.push_back({left.id, right.id, ms_of(ctx.event_time())});
+    };
+    all.join.release(
+        ctx, report, [&](const Item& left) { report(left, {.id = -1}); },
+        [&](const Item& right) { report({.id = -1}, right); });
+    const std::size_t before = unordered.size();
+    all.unordered.release(ctx, collector());
+    EXPECT_LE(unordered.size() - before, 64U);
+  }
+
+  std::mt19937 random{GetParam()};
+  JoinInterval interval;
+  bool is_holding = false;
+  std::vector<Added> added;
+  std::vector<Output> ordered;
+  std::vector<Output> unordered;
+};
+
+TEST_P(JoinOracle, BothEqualTheirModels) {
+  const int stride = std::array{2, 6, 40}[GetParam() % 3];
+  const int behind = GetParam() % 2 == 0 ? 0 : 12;
+  const std::string padding(GetParam() % 5 == 0 ? 12'000 : 0, 'x');
+  interval.from = Milliseconds{below(20) - 14};
+  interval.to = interval.from + Milliseconds{below(16)};
+  script = {};
+  script.declared.join = {"join", interval};
+  script.declared.unordered = {"unordered", interval};
+  script.on_item = [this](auto&... arguments) { add(arguments...); };
+  script.on_alarm = [this](auto&... arguments) { release(arguments...); };
+  testkit::Kit kit("first", {.time = testkit::TimeFrom::message});
+  const auto advance = [&](Timestamp watermark) {
+    for (const auto& turn : kit.advance_watermark(watermark)) EXPECT_EQ(turn.error, "");
+  };
+  std::int64_t watermark = 100;
+  for (int id = 0; id < 60; ++id) {
+    advance(at(watermark += below(2) * below(stride)));
+    is_holding = below(8) == 0;
+    kit.record("item", record_of({watermark + below(10 + behind) - behind, id, below(2), padding}, below(2)));
+    is_holding = false;
+    if (below(4) == 0 || id == 59) kit.record("item", record_of({watermark, -1}));
+  }
+  advance(Timestamp::max());
+  EXPECT_GE(added.size(), behind == 0 ? 60U : 20U);
+  EXPECT_EQ(ordered, sequential_join());
+  std::vector<Output> expected = all_pairs();
+  std::sort(expected.begin(), expected.end());
+  std::sort(unordered.begin(), unordered.end());
+  EXPECT_EQ(unordered, expected);
+  EXPECT_THAT(kit.describe_rows("key"), testing::IsEmpty());
+
+  std::erase_if(ordered, [](const Output& one) { return one[0] < 0 || one[1] < 0; });
+  for (const Output& one : ordered) EXPECT_THAT(unordered, testing::Contains(Output{one[0], one[1]}));
+  EXPECT_TRUE(behind > 0 || ordered.size() == unordered.size());
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, JoinOracle, testing::Range(0U, 90U));
+
 }  // namespace
 }  // namespace shoal::tests

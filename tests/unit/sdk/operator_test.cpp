@@ -1,5 +1,7 @@
 // Goal: operators report mistakes with their remedies, stay within a turn's limits and survive hot-loads; the
 // testkit moves watermarks as a host does. Method: scripted entities in a Kit and a Pipeline.
+#include <set>
+
 #include "allocations.hpp"
 #include "operator_module.hpp"
 
@@ -163,6 +165,100 @@ TEST_F(TimedKit, AJoinSpreadsManyOrLargePairsOverTurns) {
   EXPECT_EQ(pairs, 204U);
 }
 
+TEST_F(TimedKit, AJoinsOnlyItemSkipsTheQueueUntilAnEarlierOneArrives) {
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    item.kind == 0 ? all.join.add_left(ctx, item) : all.join.add_right(ctx, item);
+  };
+  feed({5});
+  EXPECT_EQ(kit.alarm("key"), at(15));
+  feed({7, 0, 1});
+  EXPECT_THAT(kit.describe_rows("key"), testing::ElementsAre(HasSubstr("[0,7,"), HasSubstr("[1,5,")));
+  feed({4, 0, 1});
+  EXPECT_THAT(kit.describe_rows("key"), testing::Each(HasSubstr(R"("key":[0,)")));
+}
+
+TEST_F(TimedKit, AnInnerJoinThatBecomesAnOuterOneKnowsItsMatches) {
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    item.kind == 0 ? all.join.add_left(ctx, item) : all.join.add_right(ctx, item);
+  };
+  script.on_alarm = [](Context& ctx, const Operators& all) { all.join.release(ctx, ignore); };
+  for (const Item& item : {Item{0, 1}, Item{1, 2, 1}, Item{2, 3}}) feed(item);
+  advance(5);
+  script.on_alarm = [&](Context& ctx, const Operators& all) {
+    all.join.release(ctx, ignore, [&](const Item& left) { closed.push_back({left.id}); });
+  };
+  advance(20);
+  EXPECT_EQ(closed, Outputs{{3}});
+}
+
+TEST_F(TimedKit, AnUnorderedJoinNeedsAnAlarmOnlyForVeryManyPairs) {
+  const auto pair = [&](const Item& left, const Item& right) { closed.push_back({left.id, right.id}); };
+  script.on_item = [&](Context& ctx, const Operators& all, const Item& item) {
+    item.kind == 0 ? all.unordered.add_left(ctx, item, pair) : all.unordered.add_right(ctx, item, pair);
+  };
+  script.declared.unordered = {"unordered", {.from = -10ms, .to = 10ms}};
+  for (int id = 0; id < 64; ++id) feed({10, id});
+  feed({15, 100, 1});
+  EXPECT_EQ(closed.size(), 64U);
+  feed({10, 64});
+  EXPECT_FALSE(kit.alarm("key"));
+  feed({11, 101, 1});
+  EXPECT_EQ(closed.size(), 65U);
+
+  // The second alarm fails, so that an item arrives whose key the first one has passed.
+  script.on_alarm = [&](Context& ctx, const Operators& all) {
+    if (closed.size() > 65) throw std::runtime_error("not yet");
+    all.unordered.release(ctx, pair);
+  };
+  EXPECT_EQ(advance(12), "not yet");
+  EXPECT_EQ(closed.size(), 65U + 63U);
+  EXPECT_EQ(feed({5, 65}), "");
+  script.on_alarm = [&](Context& ctx, const Operators& all) { all.unordered.release(ctx, pair); };
+  EXPECT_EQ(advance(26), "");
+  EXPECT_EQ(std::set(closed.begin(), closed.end()).size(), closed.size());
+  EXPECT_THAT(closed, testing::IsSupersetOf(Outputs{{64, 101}, {65, 100}, {65, 101}}));
+  EXPECT_EQ(closed.size(), 2 * 66U);
+  EXPECT_THAT(kit.describe_rows("key"), testing::IsEmpty());
+}
+
+TEST_F(TimedKit, AnEntryExpiresAfterItsLastWrite) {
+  script.on_item = [&](Context& ctx, const Operators& all, const Item& item) {
+    closed = {{all.counts.update(ctx, item.id, [](std::int64_t& count) { ++count; }),
+               all.seen.insert(ctx, item.id)}};
+    if (item.kind == 1) throw std::runtime_error("undone");
+  };
+  const auto result_of = [&](const Item& item) { return feed(item), closed.at(0); };
+  EXPECT_EQ(result_of({0}), (Output{1, true}));
+  EXPECT_EQ(result_of({10}), (Output{2, false}));
+  EXPECT_EQ(result_of({11}), (Output{3, true}));
+  EXPECT_EQ(result_of({22, 0, 1}), (Output{1, true}));
+  EXPECT_FALSE(kit.alarm("key"));
+  advance(21);
+  EXPECT_EQ(kit.describe_rows("key").size(), 2U);
+  advance(22);
+  EXPECT_THAT(kit.describe_rows("key"), testing::IsEmpty());
+  EXPECT_EQ(result_of({INT64_MAX}), (Output{1, true}));
+  EXPECT_THAT(kit.ask("key", "item", encode(json, Item{})).error,
+              testing::AllOf(HasSubstr("'counts', which has a time to live"), HasSubstr("ctx.is_timed()")));
+  EXPECT_THROW((Set<int>{"seen", {.time_to_live = 0ms}}), std::logic_error);
+}
+
+TEST_F(TimedKit, AnEntryThatHasExpiredForOneInputRemainsForAnEarlierOne) {
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    all.counts.put(ctx, item.id, 0);
+  };
+  for (const int id : {1, 2, 3, 4, 5}) feed({id % 2 == 0 ? 5 : 0, id});
+  script.on_item = [&](Context& ctx, const Operators& all, const Item&) {
+    closed = {{}, {all.counts.contains(ctx, 3), all.counts.erase(ctx, 1)}};
+    for (const ScanOrder order : {ScanOrder::ascending, ScanOrder::descending})
+      all.counts.scan(ctx, {.order = order}, [&](std::int64_t key) { closed[0].push_back(key); });
+  };
+  feed({11});
+  EXPECT_EQ(closed, (Outputs{{2, 4, 4, 2}, {false, false}}));
+  feed({10});
+  EXPECT_EQ(closed, (Outputs{{2, 3, 4, 5, 5, 4, 3, 2}, {true, true}}));
+}
+
 TEST_F(TimedKit, InOrderServesAsTimers) {
   script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
     all.sorted.add_at(ctx, at(item.id), item);
@@ -243,6 +339,33 @@ TEST_F(TimedKit, OnlyTellsFromUpstreamAreTimed) {
   }
   EXPECT_THROW(testkit::Pipeline({.upstream = {{"second", {"first"}}}}), testkit::Misuse);
   EXPECT_THROW(testkit::Pipeline({.upstream = {{"second", {"second"}}}}), testkit::Misuse);
+}
+
+TEST(UnorderedJoin, AnEntitysOnlyItemTakesOneSeekAndOneWrite) {
+  static std::string calls;
+  static shoal_status put_status;
+  calls.clear();
+  put_status = SHOAL_STATUS_OK;
+  shoal_effects effects{};
+  effects.origin = [](const shoal_turn*) { return std::uint64_t{0}; };
+  effects.row_seek = [](const shoal_turn*, shoal_bytes, shoal_seek, shoal_row*) -> shoal_status {
+    calls += "seek ";
+    return SHOAL_STATUS_NOT_FOUND;
+  };
+  effects.row_put_expiring = [](const shoal_turn*, const shoal_row*, std::int64_t expires_ms) {
+    calls += "put until " + std::to_string(expires_ms);
+    return put_status;
+  };
+  shoal_turn turn{};
+  turn.effects = &effects;
+  turn.timing = SHOAL_TIMING_TIMED;
+  const detail::TypeInfo type;
+  Context ctx(turn, type);
+  const auto add = [&] { Operators{}.unordered.add_left(ctx, {}, ignore); };
+  add();
+  EXPECT_EQ(calls, "seek put until 10");
+  put_status = SHOAL_STATUS_UNSUPPORTED;
+  EXPECT_THAT(add, testing::ThrowsMessage<EffectError>(HasSubstr("shoal cluster raise-version 4")));
 }
 
 TEST(Windows, AddingToAnOpenWindowTakesTwoCallsAndNoAllocation) {

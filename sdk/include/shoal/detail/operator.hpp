@@ -82,6 +82,11 @@ class Operator : public Collection {
     }
   }
 
+  // The budget of the alarm, or `own` in any other turn.
+  static AlarmPass& budget_or(const Context& ctx, AlarmPass& own) {
+    return ctx.alarm_pass_ != nullptr ? *ctx.alarm_pass_ : own;
+  }
+
   // These require a call from within `run_due`.
   static bool has_budget(const Context& ctx) { return ctx.alarm_pass_->has_budget(); }
   static void count_step(const Context& ctx) { ++ctx.alarm_pass_->steps; }

@@ -23,7 +23,9 @@ namespace detail {
 
 class RowAccess {
  public:
-  RowAccess(const Context& ctx, std::string_view collection) : turn_(ctx.turn_), collection_(collection) {
+  // With an `expiry`, which requires a timed turn, `put` writes rows that expire after that event time.
+  RowAccess(const Context& ctx, std::string_view collection, std::optional<Timestamp> expiry = {})
+      : turn_(ctx.turn_), collection_(collection), expiry_(expiry) {
     key_.append(collection);
     key_.append('\0');
   }
@@ -48,7 +50,9 @@ class RowAccess {
 
   void put(std::string_view value) const {
     const shoal_row row{to_abi(key_.view()), to_abi(value)};
-    const shoal_status status = turn_.effects->row_put(&turn_, &row);
+    const shoal_status status =
+        expiry_ ? turn_.effects->row_put_expiring(&turn_, &row, expiry_->time_since_epoch().count())
+                : turn_.effects->row_put(&turn_, &row);
     if (status != SHOAL_STATUS_OK) fail(status, "write " + selected().label());
   }
 
@@ -90,7 +94,12 @@ class RowAccess {
 
   std::string_view advice(Status status) const {
     switch (status) {
+      case Status::invalid_argument:
+        return expiry_ ? "the input is late: it is further behind the watermark than the time to live" : "";
       case Status::unsupported:
+        if (shoal_row row{}; turn_.effects->row_seek(&turn_, to_abi(prefix()), SHOAL_SEEK_EQUAL, &row) ==
+                             SHOAL_STATUS_NOT_FOUND)
+          return "rows that expire need cluster version 4: run `shoal cluster raise-version 4`";
         return "the type has no rows: list the collection in the behaviour's SHOAL_FIELDS";
       case Status::wrong_phase:
         return "a constructor cannot use rows, and on_stop can only read them";
@@ -107,6 +116,7 @@ class RowAccess {
 
   const shoal_turn& turn_;
   std::string_view collection_;
+  std::optional<Timestamp> expiry_;
   Buffer key_;
 };
 

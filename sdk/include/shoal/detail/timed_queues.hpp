@@ -41,16 +41,18 @@ class TimedQueues : public Operator {
 
   template <class... Older, class Item>
   void enqueue(Context& ctx, Timestamp time, int rank, const Item& item) const {
-    // An alarm may have to rewrite two items besides its budget, and must not exceed a turn's limit.
-    constexpr std::size_t item_bytes_max = 200'000;
     RowAccess row = rows(ctx);
     row.at(unused_key(ctx, incoming, {time, rank, ctx.origin()}));
     Buffer bytes;
     row.selected().encode<Older...>(item, nullptr, bytes);
-    if (bytes.size() > item_bytes_max)
-      fail("got an item of over 200,000 bytes: add only the fields that it needs");
+    check_size(bytes);
     ctx.set_alarm(time);
     row.put(bytes.view());
+  }
+
+  // An alarm may have to rewrite two items besides its budget, and must not exceed a turn's limit.
+  void check_size(const Buffer& item) const {
+    if (item.size() > 200'000) fail("got an item of over 200,000 bytes: add only the fields that it needs");
   }
 
   // A key after those of all items that have the same time, rank and origin.
@@ -90,7 +92,6 @@ class TimedQueues : public Operator {
     return first;
   }
 
- private:
   static std::optional<Entry> entry_in(const std::optional<RowView>& row) {
     if (!row) return std::nullopt;
     const auto [queue, time, rank, origin, arrival] = row->key_as<stored_key>();

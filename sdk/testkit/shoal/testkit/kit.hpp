@@ -134,8 +134,9 @@ class Kit {
   Timestamp now() const { return Timestamp{Milliseconds{now_ns_ / 1'000'000}}; }
 
   // Promises that no more input has a time below `watermark`; any that does is late. Fires the alarms below
-  // it, and returns their turns in order. An alarm that fails is tried again by the next call. Nothing else
-  // moves the watermark, and it never decreases. `Timestamp::max()` ends the input.
+  // it, deletes the rows that have expired, and returns the alarms' turns in order. An alarm that fails is
+  // tried again by the next call. Nothing else moves the watermark, and it never decreases.
+  // `Timestamp::max()` ends the input.
   std::vector<Turn> advance_watermark(Timestamp watermark);
   std::optional<Timestamp> alarm(std::string_view id) const { return alarms_.find(std::string(id)); }
 
@@ -292,6 +293,7 @@ class Kit {
   Turn deliver_from_upstream(const std::string& id, Delivery delivery);
   Timestamp input_watermark() const;
   bool fire_alarms(std::set<std::string>& failed, const std::function<void(Turn)>& take);
+  void drop_expired_rows();
   Turn call_on_alarm(const std::string& id, Timestamp time);
 
   std::shared_ptr<SharedHost> shared_;
@@ -315,6 +317,7 @@ class Kit {
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
   std::map<std::string, std::vector<Event>> events_;
   std::map<std::string, Rows> rows_;
+  std::map<std::string, Expiries> expiries_;
   std::map<std::pair<std::string, std::string>, Schedule> reminders_;  // keyed by entity id and name
   // Likewise for the stored timers whose incarnation has ended.
   std::map<std::pair<std::string, std::string>, Schedule> stored_timers_;

@@ -76,7 +76,7 @@ SHOAL_DETAIL_KIT TurnEnvironment Kit::environment_of(Incarnation* entity) {
   TurnEnvironment environment;
   environment.type = type_;
   environment.replicas = &shared_->replicas;
-  environment.rows_of = [this](const std::string& id) -> Rows& { return rows(id); };
+  environment.rows_of = [this](auto& id, auto time) { return TurnRows(rows(id), expiries_[id], id, time); };
   environment.has_sink = [this](std::string_view sink) {
     return !sinks_ || std::find(sinks_->begin(), sinks_->end(), sink) != sinks_->end();
   };
@@ -350,6 +350,7 @@ SHOAL_DETAIL_KIT void Kit::erase(Turn& turn) {
   discard(id);
   events_.erase(id);
   rows(id).clear();
+  expiries_.erase(id);
   alarms_.erase(id);
   std::erase_if(reminders_, [&id](const auto& reminder) { return reminder.first.first == id; });
   cancel_stored_timers(id);

@@ -89,11 +89,24 @@ SHOAL_DETAIL_KIT bool Kit::fire_alarms(std::set<std::string>& failed, const std:
   };
   for (bool has_fired = false;; has_fired = true) {
     const auto next = std::find_if(alarms_.by_time().begin(), alarms_.by_time().end(), can_run);
-    if (next == alarms_.by_time().end() || next->first >= limit) return has_fired;
+    if (next == alarms_.by_time().end() || next->first >= limit) {
+      drop_expired_rows();
+      return has_fired;
+    }
     const auto [time, id] = *next;
     Turn turn = call_on_alarm(id, time);
     if (!turn.ok()) failed.insert(id);
     take(std::move(turn));
+  }
+}
+
+SHOAL_DETAIL_KIT void Kit::drop_expired_rows() {
+  Timestamp horizon = input_watermark();
+  if (!alarms_.by_time().empty()) horizon = std::min(horizon, alarms_.by_time().begin()->first);
+  for (auto& [id, expiries] : expiries_) {
+    std::erase_if(expiries, [&, &of_entity = rows(id)](const auto& row) {
+      return row.second < abi_time(horizon) && of_entity.erase(row.first) > 0;
+    });
   }
 }
 

@@ -400,9 +400,9 @@ struct TurnEffects {
     if (const auto status = start(turn, effect); status != SHOAL_STATUS_OK) return status;
     TurnRecorder& recorder = of(turn);
     if ((recorder.environment_.type->flags & SHOAL_ENTITY_TYPE_ROWS) == 0) return SHOAL_STATUS_UNSUPPORTED;
-    const std::string& id = recorder.turn.entity_id;
-    if (!recorder.rows_) recorder.rows_.emplace(recorder.environment_.rows_of(id), id);
-    return call(*recorder.rows_);
+    const std::int64_t time_ms = turn->timing == SHOAL_TIMING_TIMED ? turn->watermark_ms : 0;
+    std::optional<TurnRows>& rows = recorder.rows_;
+    return call(rows ? *rows : rows.emplace(recorder.environment_.rows_of(recorder.turn.entity_id, time_ms)));
   }
 
   static shoal_status row_seek(const shoal_turn* turn, shoal_bytes key, shoal_seek seek, shoal_row* row) {
@@ -412,7 +412,18 @@ struct TurnEffects {
 
   static shoal_status row_put(const shoal_turn* turn, const shoal_row* row) {
     return with_rows(turn, SHOAL_EFFECT_ROW_PUT, [&](TurnRows& rows) {
-      return rows.put(detail::to_view(row->key), detail::to_view(row->value));
+      return rows.put(detail::to_view(row->key), detail::to_view(row->value), TurnRows::never);
+    });
+  }
+
+  static shoal_status row_put_expiring(const shoal_turn* turn, const shoal_row* row,
+                                       std::int64_t expires_ms) {
+    return with_rows(turn, SHOAL_EFFECT_ROW_PUT, [&](TurnRows& rows) -> shoal_status {
+      if (turn->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
+      if (expires_ms >= turn->watermark_ms)
+        return rows.put(detail::to_view(row->key), detail::to_view(row->value), expires_ms);
+      of(turn).pending_effects.is_late |= expires_ms >= turn->event_time_ms;
+      return SHOAL_STATUS_INVALID_ARGUMENT;
     });
   }
 
@@ -454,7 +465,8 @@ struct TurnEffects {
                                            &row_erase,
                                            &set_alarm,
                                            &origin,
-                                           &accept};
+                                           &accept,
+                                           &row_put_expiring};
     return &effects;
   }
 };

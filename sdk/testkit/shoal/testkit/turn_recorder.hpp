@@ -84,7 +84,7 @@ struct TurnEnvironment {
   std::function<shoal_status(std::uint32_t event_index, std::string_view event)> apply;
   std::function<std::uint64_t()> next_ask_number;
   std::function<void(const std::string& rule)> misused;  // reports an ABI violation, possibly after the turn
-  std::function<Rows&(const std::string& id)> rows_of;
+  std::function<TurnRows(const std::string& id, std::int64_t watermark_ms)> rows_of;
   const std::vector<std::string>* downstream = nullptr;  // null stands for all types
   const shoal_entity_type* type = nullptr;
   const Replicas* replicas = nullptr;
