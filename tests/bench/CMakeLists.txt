@@ -25,8 +25,8 @@ target_compile_definitions(throwing_canary_bench PRIVATE CANARY_THROWS)
 shoal_add_module(job_bench SOURCES job_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(kafka_bench SOURCES kafka_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(large_bench SOURCES large_module.cpp LINKS shoal::json shoal::msgpack)
-shoal_add_module(orders_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/kafka/orders_module.cpp
-                 LINKS shoal::json shoal::msgpack)
+shoal_add_module(orders_bench SOURCES orders_module.cpp LINKS shoal::json shoal::msgpack)
+target_include_directories(orders_bench PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(replica_bench SOURCES replica_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(sharding_bench SOURCES sharding_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(table_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/process/durable/table_module.cpp
