@@ -118,12 +118,18 @@ inline constexpr std::int64_t row_put = -2;
 inline constexpr std::int64_t row_erased = -3;
 inline constexpr std::int64_t request_key = -4;
 inline constexpr std::int64_t request_reply = -5;
+// A row that expires has this due time, minus its event time of expiry.
+inline constexpr std::int64_t row_put_expiring = -6;
+inline constexpr std::int64_t row_expiry_ms_max = INT64_MAX + row_put_expiring;
 
 // A change to a reminder or to a row. A row is logged as a reminder without a due time: `name` is its key,
 // and `payload` is its value. So are an outside caller's idempotency key, which outlasts the erasure of its
 // entity, and the reply to that request.
 struct Reminder {
-  bool is_row() const { return due_ms == row_put || due_ms == row_erased; }
+  bool is_row() const { return due_ms == row_put || due_ms == row_erased || is_expiring_row(); }
+  bool is_expiring_row() const { return due_ms <= row_put_expiring; }
+  // Requires: `is_expiring_row()`.
+  std::int64_t expires_ms() const { return row_put_expiring - due_ms; }
   bool is_of_request() const { return due_ms == request_key || due_ms == request_reply; }
 
   std::string_view entity;
@@ -284,7 +290,15 @@ struct LightEnd {
 };
 
 // These values are stored in logs. FORMAT.md says what the name and the value of each kind mean.
-enum class AnnotationKind : std::uint8_t { parked, dropping_rows, reordered, receiver, lost_timer };
+enum class AnnotationKind : std::uint8_t {
+  parked,
+  dropping_rows,
+  reordered,
+  receiver,
+  lost_timer,
+  resets,
+  horizon
+};
 
 // Replaces the shard's annotation of that kind and name. The value 0 removes it.
 struct Annotation {

@@ -20,6 +20,7 @@
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/crash.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
+#include "host/engine/turns/row_changes.hpp"
 #include "host/engine/turns/turn_trace.hpp"
 #include "host/features/backup/manifest.hpp"
 #include "host/features/dead_letters/lane/letter_wire.hpp"
@@ -134,6 +135,11 @@ void print_records() {
   const Reminder keys[] = {{"a", "key", request_key, "outcome"}, {"a", "key", request_reply, "reply"}};
   if (cluster::active_version() >= engine::stored_keys_version)
     sample("record.keys", RecordBody{CheckpointPart{{}, {}, keys}}, read, write_record);
+  if (cluster::active_version() < engine::expiring_rows_version) return;
+  const Reminder expiring[] = {{"a", "row", row_put_expiring - 1'705, "value"}};
+  sample("record.expiring", RecordBody{CheckpointPart{{}, {}, expiring}}, read, write_record);
+  sample("record.resets", RecordBody{Annotation{AnnotationKind::resets, "", 2}}, read, write_record);
+  sample("record.horizon", RecordBody{Annotation{AnnotationKind::horizon, "", 1'706}}, read, write_record);
 }
 
 void print_floors() {

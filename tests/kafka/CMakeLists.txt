@@ -16,6 +16,7 @@ shoal_add_module(rounds SOURCES rounds_module.cpp LINKS shoal::json)
 shoal_add_module(routes SOURCES routes_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(meters SOURCES meters_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(planted SOURCES planted_module.cpp LINKS shoal::json)
+shoal_add_module(repeats SOURCES repeats_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(tolls SOURCES tolls_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(tolls_untimed SOURCES tolls_module.cpp LINKS shoal::json shoal::msgpack)
 target_compile_definitions(tolls_untimed PRIVATE WITHOUT_WINDOWS)
@@ -281,6 +282,7 @@ set_property(TEST kafka.released_year APPEND PROPERTY ENVIRONMENT
              SHOAL_RELEASES=$<TARGET_FILE_DIR:release_first>)
 shoal_kafka_test(reprocessing TIMEOUT 1200)
 set_property(TEST kafka.reprocessing PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+             SHOAL_REPEATS_MODULE=$<TARGET_FILE:repeats>
              SHOAL_TOLLS_MODULE=$<TARGET_FILE:tolls> SHOAL_UNTIMED_TOLLS_MODULE=$<TARGET_FILE:tolls_untimed>)
 shoal_kafka_test(rotation TIMEOUT 900 COMMAND test_rotation.py Files)
 shoal_kafka_test(shard_watermarks TIMEOUT 900)

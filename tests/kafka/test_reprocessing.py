@@ -23,6 +23,7 @@ from cluster_hosts import Member  # noqa: E402
 
 MODULE = os.environ.get("SHOAL_TOLLS_MODULE", "")
 UNTIMED_MODULE = os.environ.get("SHOAL_UNTIMED_TOLLS_MODULE", "")
+REPEATS_MODULE = os.environ.get("SHOAL_REPEATS_MODULE", "")
 SOURCES = ("booths", "ferries")
 RESET = ("seek", *SOURCES, "--to", "earliest", "--reset-state")
 BEGIN_MS = int(time.time() - 86_400) * 1000
@@ -205,6 +206,46 @@ class Reprocessing(HostCase):
         host.wait_equal(20, written, "the records are late again")
         self.assertEqual(10, pending())
         self.assertEqual(10, sum(replay()))  # each runs or is late, depending on its shard's watermark
+
+    def test_rows_expire_alike_after_a_kill_and_a_reset(self):
+        def send(seconds, booths=("a", "b", "c"), cents=1):
+            producer = topics.producer(self.bootstrap)
+            for second in seconds:
+                for number, booth in enumerate(booths):
+                    toll = {"booth": booth, "time_ms": BEGIN_MS + second * 1000, "cents": cents}
+                    producer.produce(self.topic("booths"), json.dumps(toll), partition=number % 2)
+            self.assertEqual(0, producer.flush(60))
+
+        def passed():
+            records = topics.read(self.bootstrap, self.topic("totals"))
+            tolls = {one.headers["shoal-emit-id"]: json.loads(one.value) for one in records}
+            return collections.Counter((toll["time_ms"] - BEGIN_MS) // 1000 for toll in tolls.values())
+
+        def left():
+            return json.loads(host.get("/v1/entities/booth")[1]).get("ids")
+
+        tables = {
+            key: table for key, table in self.tables().items() if key not in ("types.ferry", "types.road")
+        }
+        tables.update(modules=[{"path": REPEATS_MODULE}], sources=tables["sources"][:1])
+        reset = ("seek", "booths", *RESET[3:])
+        send(range(5))
+        host = self.host(tables).start_ready()
+        host.wait_equal({0: 3, 3: 3}, passed, "the first tolls")
+        host.kill()
+        send(range(5, 8))
+        send([20], booths=("z", "z"), cents=0)
+        host.start_ready()
+        for runs in (1, 2):
+            host.wait_equal(dict.fromkeys((0, 3, 6), 3 * runs), passed, "the tolls that are no repeats")
+            host.wait_equal(["z"], left, "only the entity that has never had a row is left")
+            host.kill()
+            host.start_ready().wait_equal(["z"], left, "no entity has returned")
+            if runs == 1:
+                self.do(host, "pause", "booths")
+                host.wait(lambda: "add --yes" in host.shoal("source", *reset)[2], "open shards", every=0.2)
+                self.do(host, *reset, "--yes")
+                self.do(host, "resume", "booths")
 
     def test_a_kill_after_any_step_of_a_reset_mixes_nothing(self):
         self.send(range(3))

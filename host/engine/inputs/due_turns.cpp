@@ -12,6 +12,7 @@ namespace {
 
 // A shard runs this many reminders in a row, so that they share log records.
 constexpr std::size_t reminders_at_once = 1'024;
+constexpr std::size_t rows_swept_a_tick = 32;  // so that a sweep ends even if no rows change
 constexpr std::size_t erased_rows_freed_a_tick = 32'768;
 constexpr std::uint64_t ticks_a_second = 10;
 
@@ -117,6 +118,11 @@ void DueTurns::passivate_idle() {
       if (!shard.is_durable()) return;
       shard.journal()->rows().free_erased(erased_rows_freed_a_tick);
       shard.journal()->reminders().free_erased(erased_rows_freed_a_tick);
+      if (shard.is_closing()) return;
+      Rows& rows = shard.journal()->rows();
+      shard.journal()->tables().update_horizon();
+      if (!rows.has_holes() || shard.states().is_store_open()) rows.sweep(rows_swept_a_tick);
+      shard.passivation().passivate_expired(ctx_.turn, [&] { return outflow_.may_passivate(shard); });
     });
   }
 }

@@ -41,8 +41,9 @@ void NextRecord::add_rows_and_reminders(const DurableTurn& recorded, std::string
     rows_.add({id, change.name, change.due_ms, change.content});
   }
   for (std::size_t i = 0; i < recorded.rows().size(); ++i) {
-    const auto [key, value] = recorded.rows()[i];
-    rows_.add({id, key, value ? journal::row_put : journal::row_erased, value.value_or("")});
+    const auto [key, value, expiry] = recorded.rows()[i];
+    rows_.add(value ? logged_row({id, key, *value, expiry})
+                    : journal::Reminder{id, key, journal::row_erased, ""});
   }
 }
 

@@ -21,6 +21,10 @@ std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, Ne
   return std::make_unique<StateRecorder>(next, options.keeps, options.save_meter);
 }
 
+RowExpiry expiry_of(const journal::Reminder& change, const Rows& rows) {
+  return change.is_expiring_row() ? rows.expiry_at(change.expires_ms()) : RowExpiry{};
+}
+
 }  // namespace
 
 ShardJournal::ShardJournal(Options options)
@@ -95,6 +99,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
 }
 
 void ShardJournal::replay(const journal::RecordHeader& header, const journal::Effects& effects) {
+  if (!effects.reminders.empty()) tables_.update_horizon();
   for (const journal::SourcePosition& position : effects.sources) tables_.positions.add_logged(position);
   replay(effects.letters);
   std::uint32_t index = 0;
@@ -112,6 +117,7 @@ void ShardJournal::replay(const journal::RecordHeader& header, const journal::Ef
 }
 
 void ShardJournal::replay(const journal::CheckpointPart& part) {
+  tables_.update_horizon();
   for (const journal::SourceProgress& progress : part.sources) tables_.positions.add_logged(progress);
   for (const journal::PendingEmit& pending : part.emits) tables_.emits.replay(pending.id, pending.emit);
   for (const journal::TellBlock& block : part.tells) tables_.tells.windows().replay(block);
@@ -126,9 +132,9 @@ void ShardJournal::replay(const journal::CheckpointPart& part) {
 // A standby passes many checkpoints, and need not write their rows to the store again. It must not touch an
 // unchanged reminder: that deletes its stored index entry, which only the replay of a change restores.
 bool ShardJournal::has_stored(const journal::Reminder& item) {
-  if (item.due_ms == journal::row_put) {
+  if (item.is_row() && item.due_ms != journal::row_erased) {
     const Row* row = tables_.rows.has_holes() ? tables_.rows.find(item.entity, item.name) : nullptr;
-    return row != nullptr && row->value() == item.payload;
+    return row != nullptr && row->value() == item.payload && row->expiry() == expiry_of(item, tables_.rows);
   }
   if (item.is_row()) return false;
   if (item.is_of_request()) return tables_.keys.contains(item);
@@ -138,10 +144,10 @@ bool ShardJournal::has_stored(const journal::Reminder& item) {
 
 void ShardJournal::replay(std::span<const journal::Reminder> changes) {
   for (const journal::Reminder& change : changes) {
-    if (change.due_ms == journal::row_put) {
-      tables_.rows.put(change.entity, change.name, change.payload);
-    } else if (change.due_ms == journal::row_erased) {
+    if (change.due_ms == journal::row_erased) {
       tables_.rows.erase(change.entity, change.name);
+    } else if (change.is_row()) {
+      tables_.rows.put(change.entity, change.name, change.payload, expiry_of(change, tables_.rows));
     } else if (change.is_of_request()) {
       tables_.keys.apply(change);
     } else {
@@ -151,6 +157,8 @@ void ShardJournal::replay(std::span<const journal::Reminder> changes) {
   // A replay is faster than the ticks that free the rows of erased entities.
   tables_.rows.free_erased(changes.size());
   tables_.reminders.free_erased(changes.size());
+  tables_.rows.take_emptied();  // a replay makes no object for an entity without a state
+  tables_.rows.sweep();
 }
 
 void ShardJournal::replay(std::span<const journal::LetterMark> marks) {
@@ -170,6 +178,7 @@ void ShardJournal::recovered() {
   tables_.emits.recovered();
   tables_.transactions.recovered();
   tables_.reminders.set_watermark(tables_.watermarks.input_ms());
+  tables_.update_horizon();
 }
 
 void ShardJournal::revoke() {
@@ -244,12 +253,29 @@ void ShardJournal::reminder_fires(const Reminders::Due& due, std::int64_t now_ms
 
 // A remembered entity is logged anyway, because it has started.
 void ShardJournal::entity_activated(const Turn& turn, const void* slot, DurableState& state) {
-  if (state.revision == 0 && turn.message() != nullptr && !options_.remembers && !next_.is_needed_by(turn))
+  if (state.revision > 0 || options_.remembers) return;
+  const bool rows_may_expire =
+      turn.abi()->timing != SHOAL_TIMING_NONE && turn.entity().type->behaviour.has_rows();
+  if (rows_may_expire || (turn.message() != nullptr && !next_.is_needed_by(turn)))
     recorder_->note_initial_state(turn, slot, state);
+}
+
+// Nothing would erase the state of an entity whose rows expire. Any other entity is stored before its alarm
+// fires, by the turn that has set it.
+bool ShardJournal::may_stay_unstored(const Turn& turn, std::string_view id) {
+  const bool is_exempt = options_.turn->rows().has_expiring() || turn.abi()->phase == SHOAL_PHASE_ALARM;
+  if (!is_exempt && !tables_.rows.may_expire()) return false;
+  const Row* first = tables_.rows.seek(id, {}, SHOAL_SEEK_AT_OR_AFTER);
+  if (first == nullptr && is_exempt) tables_.rows.note_emptied(id);
+  return is_exempt || (first != nullptr && first->expires);
 }
 
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state,
                                       base::Growth* growth) {
+  // A Kafka record or a logged effect stores a new entity even if it still has its initial state.
+  const bool stores_new = state.revision == 0 && state.saved_hash != 0 &&
+                          (options_.turn->record() != nullptr || next_.is_needed_by(turn)) &&
+                          !may_stay_unstored(turn, id);
   if (store().has_failed()) [[unlikely]] {
     turn.discard_for_store();
     return SHOAL_STATUS_RETRY;
@@ -257,9 +283,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (options_.turn->has_failed()) return SHOAL_STATUS_FAILED;
   const std::int64_t bytes_before = state.state_bytes;
   const std::uint64_t hash_before = state.saved_hash;
-  // A Kafka record or a logged effect stores a new entity even if it still has its initial state.
-  if (state.revision == 0 && (options_.turn->record() != nullptr || next_.is_needed_by(turn)))
-    state.saved_hash = 0;
+  if (stores_new) state.saved_hash = 0;
   const bool is_fed = feed_ && !turn.erases();
   if (is_fed) [[unlikely]] {
     if (const auto status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK) return status;
@@ -474,6 +498,7 @@ void ShardJournal::batch_ended(HeldOutputs::Part& part) {
   flush();
   tables_.remembered.append_changes();
   tables_.annotated.append_changes();
+  tables_.rows.sweep();
   part.needs = appended();
   part.appended = ownership_.has_uncommitted();
 }
@@ -499,6 +524,19 @@ void ShardJournal::append_unlogged(std::int64_t now_ns) {
 void ShardJournal::append_progress() {
   flush();
   if (tables_.positions.has_unlogged()) recorder_->append_staged();
+}
+
+// The rows keep their horizon while the shard is reset, and all that expire are behind it afterwards.
+void ShardJournal::set_epoch(std::uint64_t epoch) {
+  using enum journal::AnnotationKind;
+  const Watermarks next{.epoch = epoch};
+  const auto output_ms =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(watermarks().logged().output_ms, 0));
+  if (cluster::active_version() >= expiring_rows_version) {
+    if (!next.is_resetting()) annotate({resets, {}, annotations().value(resets) + 1});
+    if (!watermarks().is_resetting()) annotate({horizon, {}, output_ms});
+  }
+  append_watermarks(next);
 }
 
 // The state may come from a staged turn. That turn's record goes first, or a crash could leave the state

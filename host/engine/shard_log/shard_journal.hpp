@@ -236,7 +236,7 @@ class ShardJournal {
     if (options_.takes_events) options_.turn->accept_events(*turn.entity().type, slot);
   }
   // Called before the first turn of an entity's object, once any stored state is loaded. A new entity is then
-  // not stored for as long as its turns only read.
+  // not stored for as long as its turns only read, or keep its data in rows that expire.
   void entity_activated(const Turn& turn, const void* slot, DurableState& state);
   // Cancels or reschedules the reminder that triggered the turn. This takes effect only if the turn succeeds.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
@@ -320,10 +320,11 @@ class ShardJournal {
     append_progress();
     tables_.watermarks.append(appender_, next);
     tables_.reminders.set_watermark(next.input_ms);
+    tables_.update_horizon();
     ++appended_at_tick_;  // the shard may still be idle
   }
   // Appends a record that begins this epoch without watermarks. Requires: `is_open()`.
-  void set_epoch(std::uint64_t epoch) { append_watermarks({.epoch = epoch}); }
+  void set_epoch(std::uint64_t epoch);
   void append_snapshot(const journal::StoredState& state);
   // See Checkpoint::try_end.
   bool try_end_checkpoint();
@@ -343,6 +344,7 @@ class ShardJournal {
   void list_held() {
     if (!held_.parts.empty()) options_.held->list(*this);
   }
+  bool may_stay_unstored(const Turn& turn, std::string_view id);
   bool joins_earlier_part(const Turn& turn);
   shoal_status publish(Turn& turn, const void* slot, const DurableState& state);
   shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);

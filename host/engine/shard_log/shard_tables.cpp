@@ -85,10 +85,18 @@ bool ShardTables::drop_some() {
   return is_freed;
 }
 
+void ShardTables::update_horizon() {
+  const Annotations& noted = annotated.annotations();
+  rows.set_horizon({static_cast<std::uint32_t>(noted.value(Annotations::Kind::resets)),
+                    watermarks.is_resetting()
+                        ? static_cast<std::int64_t>(noted.value(Annotations::Kind::horizon))
+                        : watermarks.logged().output_ms});
+}
+
 bool ShardTables::has_holes() { return std::ranges::any_of(write_backs(), &RowWriteBack::has_holes); }
 
 void ShardTables::resume_stored(std::span<const journal::RowCount> counts) {
-  rows.write_back().resume(counts);
+  rows.resume(counts);
   reminders.resume_stored(counts);
   keys.resume_stored(counts);
 }

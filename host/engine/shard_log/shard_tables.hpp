@@ -60,6 +60,8 @@ class ShardTables {
   std::size_t bytes() const;
   // Frees some memory, and returns true when all is freed. Requires: the log is closed.
   bool drop_some();
+  // Gives the rows the horizon that the log has reached. See ../shard_tables/rows.md.
+  void update_horizon();
 
   // --- For the tables that are evicted to the state store: rows, reminders and keys
   std::array<RowWriteBack*, 3> write_backs() {

@@ -1,17 +1,30 @@
 #pragma once
 // A Row is an entry of a Rows table in memory. rows.md explains bounds and holes.
 
+#include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
 namespace shoal::engine {
 
+// When a row expires, or how far a shard has come. A reset of the pipeline takes event time back, so times
+// are ordered by the number of resets before them. The default is that of a permanent row.
+struct RowExpiry {
+  bool is_set() const { return resets != UINT32_MAX; }
+  friend auto operator<=>(const RowExpiry&, const RowExpiry&) = default;
+
+  std::uint32_t resets = UINT32_MAX;
+  std::int64_t time_ms = INT64_MAX;
+};
+
 struct RowView {
   std::string_view entity;
   std::string_view key;
   std::string_view value{};
+  RowExpiry expiry{};
 };
 
 // A place in the order of a table's rows, which need not exist any more.
@@ -20,8 +33,8 @@ struct RowPosition {
   std::string key;
 };
 
-// The header of a row. The id, the key and the value follow it in the same allocation. A row keeps its
-// address until it is erased, evicted, or gets a value of another size.
+// The header of a row. The id, the key, the value and any expiry follow it in the same allocation. A row
+// keeps its address until it is erased, evicted, or changes its size.
 struct Row {
   // Each pass of the eviction's clock hand raises the age, and each use resets it.
   enum class Age : std::uint8_t { used, idle, leaving };
@@ -36,7 +49,12 @@ struct Row {
   std::string_view entity() const { return {text(), entity_size}; }
   std::string_view key() const { return {text() + entity_size, key_size}; }
   std::string_view value() const { return {text() + entity_size + key_size, value_size}; }
-  RowView view() const { return {entity(), key(), value()}; }
+  RowExpiry expiry() const {
+    RowExpiry read;
+    if (expires) std::memcpy(&read, value().data() + value_size, sizeof read);
+    return read;
+  }
+  RowView view() const { return {entity(), key(), value(), expiry()}; }
   char* value_data() { return reinterpret_cast<char*>(this + 1) + entity_size + key_size; }
   const char* text() const { return reinterpret_cast<const char*>(this + 1); }
 
@@ -45,6 +63,7 @@ struct Row {
   std::uint32_t value_size = 0;
   std::uint32_t mark = 0;  // free for the use of whoever has put the row
   Flags flags{};
+  bool expires = false;
 };
 
 // The memory that a row takes besides its id, key and value: the header, the allocator's overhead, and its

@@ -1,6 +1,6 @@
 #pragma once
-// These functions encode the keys that rows have in the state store, as specified in journal/FORMAT.md. A
-// table's keys sort like the items of a RowTree.
+// These functions encode the keys and values that rows have in the state store, as specified in
+// journal/FORMAT.md. A table's keys sort like the items of a RowTree.
 
 #include <cstdint>
 #include <string>
@@ -67,6 +67,34 @@ inline std::string entity_end(RowTable table, std::string_view entity) {
   while (key.back() == '\xff') key.pop_back();
   key.back() = static_cast<char>(static_cast<unsigned char>(key.back()) + 1);
   return key;
+}
+
+// The stored value of an expiring row begins with this tag and the expiry. A permanent row has them only if
+// its own value begins with the tag.
+inline constexpr std::string_view row_expiry_tag = "\xc1\x9e\x37\xf1\x5b\xd2\x86\xa4";
+
+inline std::string stored_value(const RowView& row) {
+  if (!row.expiry.is_set() && !row.value.starts_with(row_expiry_tag)) return std::string(row.value);
+  std::string value;
+  value.reserve(row_expiry_tag.size() + sizeof row.expiry + row.value.size());
+  value.append(row_expiry_tag);
+  append_big_endian(row.expiry.resets, value);
+  append_big_endian(static_cast<std::uint64_t>(row.expiry.time_ms), value);
+  value.append(row.value);
+  return value;
+}
+// The reverse of `stored_key` and `stored_value`. The result points into the arguments.
+inline RowView stored_view(std::string_view key, std::string_view value) {
+  RowView row = split_row_key(key.substr(1));
+  constexpr std::size_t time_at = row_expiry_tag.size() + sizeof row.expiry.resets;
+  constexpr std::size_t value_at = time_at + sizeof row.expiry.time_ms;
+  if (value.size() >= value_at && value.starts_with(row_expiry_tag)) {
+    row.expiry = {read_big_endian<std::uint32_t>(value.substr(row_expiry_tag.size())),
+                  static_cast<std::int64_t>(read_big_endian<std::uint64_t>(value.substr(time_at)))};
+    value.remove_prefix(value_at);
+  }
+  row.value = value;
+  return row;
 }
 
 }  // namespace shoal::engine

@@ -16,6 +16,10 @@ constexpr std::uint64_t unlisted_collection = 0xFF;
 
 constexpr std::uint64_t collection_in(std::uint64_t abbreviation) { return abbreviation >> abbreviated_bits; }
 
+void write_expiry(const RowExpiry& expiry, Row& row) {
+  if (row.expires) std::memcpy(row.value_data() + row.value_size, &expiry, sizeof expiry);
+}
+
 }  // namespace
 
 // The keys of a collection all begin with its name and a NUL, so an abbreviation has the collection's number
@@ -145,8 +149,9 @@ bool RowTree::collides(const Place& place) const {
 
 Row& RowTree::put(const RowView& row) {
   Row* old = find(row.entity, row.key);
-  if (old != nullptr && old->value_size == row.value.size()) {
+  if (old != nullptr && old->value_size == row.value.size() && old->expires == row.expiry.is_set()) {
     if (!row.value.empty()) std::memmove(old->value_data(), row.value.data(), row.value.size());
+    write_expiry(row.expiry, *old);
     return *old;
   }
   Row* made = make(row);
@@ -196,13 +201,15 @@ void RowTree::free_garbage(std::size_t count, const std::function<void(const Row
 
 Row* RowTree::make(const RowView& row) {
   SHOAL_ASSERT(row.entity.size() <= UINT16_MAX && row.key.size() <= UINT16_MAX);
-  void* memory = ::operator new(sizeof(Row) + row.entity.size() + row.key.size() + row.value.size());
+  void* memory = ::operator new(sizeof(Row) + bytes_of(row) - bytes_beside_);
   Row* made = new (memory)
       Row{static_cast<std::uint16_t>(row.entity.size()), static_cast<std::uint16_t>(row.key.size()),
           static_cast<std::uint32_t>(row.value.size())};
   char* text = static_cast<char*>(memory) + sizeof(Row);
   for (const std::string_view part : {row.entity, row.key, row.value})
     text = std::copy(part.begin(), part.end(), text);
+  made->expires = row.expiry.is_set();
+  write_expiry(row.expiry, *made);
   bytes_.add(bytes_of(row));
   ++item_count_;
   item_bytes_ += bytes_of(row);

@@ -39,7 +39,7 @@ class RowTree {
   bool scan(const std::optional<RowPosition>& after, const std::optional<RowPosition>& through,
             const std::function<bool(Row&)>& visit) const;
 
-  // Inserts an item, or replaces its value and keeps its flags. The arguments may point into it.
+  // Inserts an item, or replaces its value and expiry, and keeps its flags. The arguments may point into it.
   // Requires: the id and the key have less than 64 KiB each.
   Row& put(const RowView& row);
   void erase(Row& row);
@@ -51,7 +51,8 @@ class RowTree {
   void free_garbage(std::size_t count, const std::function<void(const Row&)>& visit);
 
   std::size_t bytes_of(const RowView& row) const {
-    return bytes_beside_ + row.entity.size() + row.key.size() + row.value.size();
+    return bytes_beside_ + row.entity.size() + row.key.size() + row.value.size() +
+           (row.expiry.is_set() ? sizeof row.expiry : 0);
   }
   // The mean size of an item's id, key and value.
   std::size_t mean_item_bytes() const {

@@ -109,7 +109,7 @@ void RowWriteBack::collect_erasure(const std::string& entity, Erasure& erasure, 
   if (!found.is_end) erasure.next = key_after(found.rows.back().key);
   for (journal::StoredRow& stored : found.rows) {
     if (deleting_.contains(stored.key)) continue;
-    const RowView row{entity, split_row_key(std::string_view(stored.key).substr(1)).key, stored.value};
+    const RowView row = stored_view(stored.key, stored.value);
     stored_.remove(row.key);
     needs_.counts.remove(row.key);
     if (needs_.index != nullptr) write.add(needs_.index->stored_key_of(row));
@@ -163,7 +163,7 @@ void RowWriteBack::collect_row(Row& row, Write& write) {
   if (!row.flags.is_stored) stored_.add(row.key());
   row.flags.is_stored = true;
   row.flags.is_dirty = false;
-  write.add(stored_key(needs_.table, row.entity(), row.key()), std::string(row.value()));
+  write.add(stored_key(needs_.table, row.entity(), row.key()), stored_value(row.view()));
   if (needs_.index != nullptr) write.add(needs_.index->stored_key_of(row.view()), "");
 }
 

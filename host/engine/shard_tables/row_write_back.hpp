@@ -56,6 +56,8 @@ class RowWriteBack {
   // Called before a stored row gets another value, and before it is erased.
   void changing(const Row& row);
   void erasing(const Row& row);
+  // Deletes a row that only the store has. Requires: the table has no index.
+  void erase_stored(const RowView& row) { delete_later(stored_key(needs_.table, row.entity, row.key)); }
   // Called when an undo has put the row back. The log will not have its erasure, so neither may the store.
   void restored(Row& row);
   // Deletes all of the entity's stored rows, in steps.

@@ -16,12 +16,15 @@ constexpr std::size_t rows_dropped_at_once = 1'024;
 constexpr std::size_t first_read_rows = 4;
 constexpr std::size_t next_read_rows = 32;
 constexpr std::size_t hole_read_bytes_max = 64 * 1024;
+// The rows that a step of the sweep visits. Each new row that expires pays for one visit, and each dropped
+// row for two, so a steady stream keeps about a sixth of the table expired.
+constexpr std::size_t swept_rows_min = 256;
+constexpr std::size_t swept_rows_max = 4'096;
+constexpr std::size_t swept_bytes_max = 1024 * 1024;
+constexpr std::size_t visits_per_dropped_row = 2;
+constexpr std::size_t emptied_ids_max = 16'384;
 
-RowView view_of(const journal::StoredRow& stored) {
-  RowView row = split_row_key(std::string_view(stored.key).substr(1));
-  row.value = stored.value;
-  return row;
-}
+RowView view_of(const journal::StoredRow& stored) { return stored_view(stored.key, stored.value); }
 
 Row* used(Row* row) {
   if (row != nullptr) row->flags.age = Row::Age::used;
@@ -42,14 +45,32 @@ bool Rows::is_known(Row* before) const {
   return before == nullptr ? !has_holes() : !used(before)->flags.has_hole;
 }
 
-// A miss in a hole leaves a bound, so the `put` that usually follows needs no second read.
 Row* Rows::find(std::string_view entity, std::string_view key) {
+  Row* row = find_any(entity, key);
+  if (row == nullptr || !row->expires || !has_passed(row->expiry())) return row;
+  drop(row->view());
+  return nullptr;
+}
+
+const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek seek, std::int64_t time_ms) {
+  const Row* row = seek_any(entity, key, seek);
+  while (row != nullptr && row->expires && row->expiry() < std::max(horizon_, expiry_at(time_ms))) {
+    const std::string skipped(row->key());
+    if (has_passed(row->expiry())) drop(row->view());
+    if (seek == SHOAL_SEEK_EQUAL) return nullptr;
+    row = seek_any(entity, skipped, seek == SHOAL_SEEK_BEFORE ? seek : shoal_seek{SHOAL_SEEK_AFTER});
+  }
+  return row;
+}
+
+// A miss in a hole leaves a bound, so the `put` that usually follows needs no second read.
+Row* Rows::find_any(std::string_view entity, std::string_view key) {
   Row* floor = tree_.floor(entity, key);
   if (floor != nullptr && floor->key() == key) return used(floor)->flags.is_bound ? nullptr : floor;
   if (!has_holes() || is_known(floor) || key.size() > SHOAL_ROW_KEY_BYTES_MAX) return nullptr;
   if (options_.table == RowTable::rows && is_cold(tree_, entity)) {
     read_after(entity, {}, first_read_rows);
-    return find(entity, key);
+    return find_any(entity, key);
   }
   bound_at(entity, key);
   if (write_back_.is_erasing(entity)) return nullptr;
@@ -58,8 +79,8 @@ Row* Rows::find(std::string_view entity, std::string_view key) {
   return value ? load({std::move(stored), std::move(*value)}) : nullptr;
 }
 
-const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek seek) {
-  if (seek == SHOAL_SEEK_EQUAL) return find(entity, key);
+const Row* Rows::seek_any(std::string_view entity, std::string_view key, shoal_seek seek) {
+  if (seek == SHOAL_SEEK_EQUAL) return find_any(entity, key);
   if (!has_holes()) [[likely]]
     return used(tree_.seek(entity, key, seek));
   key = key.substr(0, SHOAL_ROW_KEY_BYTES_MAX + 1);  // which sorts alike, and fits into a bound
@@ -181,35 +202,41 @@ void Rows::for_each_entity(std::uint64_t hash_min, const VisitEntity& visit) {
 
 // --- Writing
 
-Row& Rows::put(std::string_view entity, std::string_view key, std::string_view value) {
-  Row* old = find(entity, key);
+Row& Rows::put(std::string_view entity, std::string_view key, std::string_view value, RowExpiry expiry) {
+  Row* old = find_any(entity, key);
+  earliest_ = std::min(earliest_, expiry);
+  if (old == nullptr && expiry.is_set()) ++sweep_credit_;
   if (old == nullptr) {
     counts_.add(key);
   } else if (old->flags.is_stored) {
     write_back_.changing(*old);
   }
-  Row& row = tree_.put({entity, key, value});
+  Row& row = tree_.put({entity, key, value, expiry});
   row.flags.is_bound = false;
   row.flags.is_dirty = true;
   return row;
 }
 
 void Rows::erase(std::string_view entity, std::string_view key) {
-  Row* row = find(entity, key);
-  if (row == nullptr) return;
+  if (Row* row = find_any(entity, key)) erase(*row);
+}
+
+void Rows::erase(Row& row) {
+  const std::string_view entity = row.entity();
+  const std::string_view key = row.key();
   counts_.remove(key);
-  if (row->flags.is_stored) write_back_.erasing(*row);
+  if (row.flags.is_stored) write_back_.erasing(row);
   // Next to a hole, a bound keeps the two sides apart, and saves a read if the key is put again.
-  const bool has_hole = row->flags.has_hole;
+  const bool has_hole = row.flags.has_hole;
   if (!has_holes() || (!has_hole && is_known(tree_.seek(entity, key, SHOAL_SEEK_BEFORE))))
-    return tree_.erase(*row);
+    return tree_.erase(row);
   tree_.put({entity, key}).flags = {.is_bound = true, .has_hole = has_hole};
 }
 
 void Rows::erase(std::string_view entity) {
   if (size() == 0) return;
   for (std::size_t left = rows_erased_singly_max; write_back_.stored().total() > 0; --left) {
-    const Row* row = seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
+    const Row* row = seek_any(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
     if (row != nullptr && left == 0) write_back_.erase(entity);
     if (row == nullptr || left == 0) break;
     erase(entity, row->key());
@@ -229,6 +256,8 @@ void Rows::free_erased(std::size_t count) {
 bool Rows::drop_some() {
   write_back_.clear();
   counts_ = {};
+  earliest_ = {};
+  sweep_.reset();
   tree_.cut_all();
   tree_.free_garbage(rows_dropped_at_once, [](const Row&) {});
   return !tree_.has_garbage();
@@ -238,30 +267,84 @@ void Rows::clear() {
   while (!drop_some()) continue;
   walk_.reset();
   walked_ = {};
+  horizon_ = {0, journal::no_watermark};
+  emptied_ = {};
+}
+
+void Rows::resume(std::span<const journal::RowCount> counts) {
+  write_back_.resume(counts);
+  if (has_holes()) earliest_ = {0, 0};
+}
+
+// --- Expiring
+
+void Rows::note_emptied(std::string_view entity) {
+  if (emptied_.size() < 2 * emptied_ids_max && (emptied_.empty() || emptied_.back() != entity))
+    emptied_.emplace_back(entity);
+}
+
+// `row` may point into the tree.
+void Rows::drop(const RowView& row) {
+  sweep_credit_ += visits_per_dropped_row;
+  note_emptied(row.entity);
+  if (Row* item = tree_.find(row.entity, row.key)) return erase(*item);
+  counts_.remove(row.key);
+  write_back_.erase_stored(row);
+}
+
+void Rows::sweep(std::size_t extra) {
+  if (!sweep_ && !has_passed(earliest_)) return;
+  sweep_credit_ = std::min(sweep_credit_ + extra, swept_rows_max);
+  if (sweep_credit_ < std::min(size() + 1, swept_rows_min) || emptied_.size() >= emptied_ids_max) return;
+  if (!sweep_) {
+    sweep_ = Sweep{};
+    earliest_ = {};
+  }
+  const journal::ScannedRows stored = read_table(sweep_->last, sweep_credit_, swept_bytes_max);
+  if (has_failed()) return;
+  std::vector<RowView> expired;
+  RowView last;
+  const bool is_end = merge(sweep_->last, stored, [&](const RowView& row, bool exists) {
+    if (sweep_credit_ == 0) return false;
+    --sweep_credit_;
+    last = row;
+    if (exists && has_passed(row.expiry)) {
+      expired.push_back(row);
+    } else if (exists) {
+      earliest_ = std::min(earliest_, row.expiry);
+    }
+    return true;
+  });
+  sweep_->last = RowPosition{std::string(last.entity), std::string(last.key)};
+  if (is_end) sweep_.reset();
+  for (const RowView& row : expired) drop(row);
 }
 
 // --- Walking
 
 void Rows::begin_walk() { walk_ = Walk{.expected = size() + counts_.removed()}; }
 
-void Rows::walk(std::size_t bytes, const std::function<void(const RowView&)>& visit) {
-  const std::optional<RowPosition>& from = walk_->last;
-  if (has_holes()) {
-    walked_ =
-        options_.store->scan({.from = from ? key_after(stored_key(options_.table, from->entity, from->key))
+journal::ScannedRows Rows::read_table(const std::optional<RowPosition>& after, std::size_t count_max,
+                                      std::size_t bytes_max) const {
+  if (!has_holes()) return {};
+  return options_.store->scan({.from = after
+                                           ? key_after(stored_key(options_.table, after->entity, after->key))
                                            : table_begin(options_.table),
-                              .to = table_end(options_.table),
-                              .count_max = 1 + bytes / 2 / options_.bytes_beside,
-                              .bytes_max = 1 + bytes / 2});
-  }
+                               .to = table_end(options_.table),
+                               .count_max = count_max,
+                               .bytes_max = bytes_max});
+}
+
+void Rows::walk(std::size_t bytes, const std::function<void(const RowView&)>& visit) {
+  walked_ = read_table(walk_->last, 1 + bytes / 2 / options_.bytes_beside, 1 + bytes / 2);
   if (has_failed()) return;
   std::size_t taken = 0;
   std::optional<RowView> last;
-  const bool is_end = merge(walked_, [&](const RowView& row, bool exists) {
+  const bool is_end = merge(walk_->last, walked_, [&](const RowView& row, bool exists) {
     taken += tree_.bytes_of(row);
     if (last && taken > bytes) return false;
     last = row;
-    if (exists) visit(row);
+    if (exists && !has_passed(row.expiry)) visit(row);
     walk_->visited += exists ? 1 : 0;
     return true;
   });
@@ -269,11 +352,10 @@ void Rows::walk(std::size_t bytes, const std::function<void(const RowView&)>& vi
   walk_->last = RowPosition{std::string(last->entity), std::string(last->key)};
 }
 
-// Calls `take(row, exists)` for the stored rows and the tree's items that follow the walk's last row, in
-// order, as far as `stored` reaches. An item hides the stored row. Returns true if it has reached the table's
-// end.
-bool Rows::merge(const journal::ScannedRows& stored,
-                 const std::function<bool(const RowView&, bool)>& take) const {
+// Calls `take(row, exists)` for the stored rows and the tree's items that follow `after`, in order, as far as
+// `stored` reaches. An item hides the stored row. Returns true if it has reached the table's end.
+bool Rows::merge(const std::optional<RowPosition>& after, const journal::ScannedRows& stored,
+                 const Take& take) const {
   auto next = stored.rows.begin();
   const auto take_stored = [&](const std::string& end) {
     for (; next != stored.rows.end() && next->key < end; ++next) {
@@ -281,7 +363,7 @@ bool Rows::merge(const journal::ScannedRows& stored,
     }
     return next != stored.rows.end() || stored.is_end;
   };
-  const bool has_all_items = tree_.scan(walk_->last, std::nullopt, [&](const Row& item) {
+  const bool has_all_items = tree_.scan(after, std::nullopt, [&](const Row& item) {
     if (next != stored.rows.end() || !stored.is_end) {
       const std::string key = stored_key(options_.table, item.entity(), item.key());
       if (!take_stored(key)) return false;
@@ -303,9 +385,7 @@ void Rows::end_walk() {
 bool Rows::write_checkpoint(const CheckpointWriter& writer) {
   if (!is_walking() || writer.is_light) return true;
   std::vector<journal::Reminder> views;
-  walk(writer.step_bytes, [&views](const RowView& row) {
-    views.push_back({row.entity, row.key, journal::row_put, row.value});
-  });
+  walk(writer.step_bytes, [&views](const RowView& row) { views.push_back(logged_row(row)); });
   if (!views.empty()) writer.append(journal::CheckpointPart{{}, {}, views});
   return !is_walking();
 }

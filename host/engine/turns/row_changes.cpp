@@ -17,12 +17,16 @@ void RowChanges::begin(Rows& rows, std::size_t bytes_max) {
   bytes_max_ = bytes_max;
 }
 
-shoal_status RowChanges::put(std::string_view entity, std::string_view key, std::string_view value) {
+// The entries must not point to an expired row, which any lookup may drop.
+shoal_status RowChanges::put(std::string_view entity, std::string_view key, std::string_view value,
+                             RowExpiry expiry) {
   const Row* old = rows_->find(entity, key);
-  if (old != nullptr && old->value() == value) return SHOAL_STATUS_OK;
+  if (rows_->has_passed(expiry)) return old == nullptr ? shoal_status{SHOAL_STATUS_OK} : erase(entity, key);
+  if (old != nullptr && old->value() == value && old->expiry() == expiry) return SHOAL_STATUS_OK;
   const auto index = prepare(entity, key, old, value.size());
   if (!index) return SHOAL_STATUS_TOO_LARGE;
-  Row& row = rows_->put(entity, key, value);
+  Row& row = rows_->put(entity, key, value, expiry);
+  has_expiring_ |= row.expires;
   row.mark = static_cast<std::uint32_t>(*index);
   entries_[*index].row = &row;
   return SHOAL_STATUS_OK;
@@ -53,6 +57,8 @@ std::optional<std::size_t> RowChanges::prepare(std::string_view entity, std::str
   text_.append(key);
   if (old != nullptr) {
     entries_.back().earlier_size = old->value_size;
+    entries_.back().earlier_expiry = old->expiry();
+    has_expiring_ |= old->expires;
     text_.append(old->value());
   }
   return entries_.size() - 1;
@@ -60,8 +66,9 @@ std::optional<std::size_t> RowChanges::prepare(std::string_view entity, std::str
 
 RowChanges::Change RowChanges::operator[](std::size_t index) const {
   const Entry& entry = entries_[index];
-  return {std::string_view(text_).substr(entry.at, entry.key_size),
-          entry.row == nullptr ? std::nullopt : std::optional(entry.row->value())};
+  const std::string_view key = std::string_view(text_).substr(entry.at, entry.key_size);
+  return entry.row == nullptr ? Change{key, std::nullopt}
+                              : Change{key, entry.row->value(), entry.row->expiry()};
 }
 
 void RowChanges::forget() {
@@ -69,6 +76,7 @@ void RowChanges::forget() {
   text_.clear();
   if (text_.capacity() > kept_text_bytes_max) text_.shrink_to_fit();
   bytes_ = 0;
+  has_expiring_ = false;
 }
 
 void RowChanges::restore() {
@@ -76,7 +84,7 @@ void RowChanges::restore() {
   for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
     const std::string_view key = text.substr(entry->at, entry->key_size);
     if (const auto size = entry->earlier_size) {
-      rows_->restore(entity_, key, text.substr(entry->at + key.size(), *size));
+      rows_->restore({entity_, key, text.substr(entry->at + key.size(), *size), entry->earlier_expiry});
     } else {
       rows_->erase(entity_, key);
     }

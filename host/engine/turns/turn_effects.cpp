@@ -289,28 +289,56 @@ struct TurnEffects {
     return SHOAL_STATUS_FAILED;
   }
 
+  // A timed turn sees the same rows however far the shard's horizon lags behind.
+  static const Row* seek_visible(const shoal_turn* abi, shoal_bytes key, shoal_seek seek) {
+    const std::int64_t time_ms =
+        abi->timing == SHOAL_TIMING_TIMED ? abi->watermark_ms : journal::no_watermark;
+    return of(abi).durable_->rows().rows()->seek(to_view(abi->entity_id), to_view(key), seek, time_ms);
+  }
+
   static shoal_status row_seek(const shoal_turn* abi, shoal_bytes key, shoal_seek seek, shoal_row* row) {
     if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_SEEK); status != SHOAL_STATUS_OK) return status;
     if (seek > SHOAL_SEEK_BEFORE) return SHOAL_STATUS_INVALID_ARGUMENT;
-    const Row* found = of(abi).durable_->rows().rows()->seek(to_view(abi->entity_id), to_view(key), seek);
+    const Row* found = seek_visible(abi, key, seek);
     if (found == nullptr) return unless_store_failed(abi, SHOAL_STATUS_NOT_FOUND);
     *row = {to_bytes(found->key()), to_bytes(found->value())};
     return SHOAL_STATUS_OK;
   }
 
-  static shoal_status row_put(const shoal_turn* abi, const shoal_row* row) {
-    if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_PUT); status != SHOAL_STATUS_OK) return status;
-    if (row->key.size == 0) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (row->key.size > SHOAL_ROW_KEY_BYTES_MAX) return SHOAL_STATUS_TOO_LARGE;
-    return of(abi).durable_->rows().put(to_view(abi->entity_id), to_view(row->key), to_view(row->value));
+  static shoal_status put_row(const shoal_turn* abi, const shoal_row& row, RowExpiry expiry) {
+    if (row.key.size == 0) return SHOAL_STATUS_INVALID_ARGUMENT;
+    if (row.key.size > SHOAL_ROW_KEY_BYTES_MAX) return SHOAL_STATUS_TOO_LARGE;
+    return of(abi).durable_->rows().put(to_view(abi->entity_id), to_view(row.key), to_view(row.value),
+                                        expiry);
   }
 
-  static shoal_status row_put_expiring(const shoal_turn*, const shoal_row*, std::int64_t) {
-    return SHOAL_STATUS_UNSUPPORTED;
+  static shoal_status row_put(const shoal_turn* abi, const shoal_row* row) {
+    if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_PUT); status != SHOAL_STATUS_OK) return status;
+    return put_row(abi, *row, {});
+  }
+
+  static shoal_status row_put_expiring(const shoal_turn* abi, const shoal_row* row, std::int64_t expires_ms) {
+    if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_PUT); status != SHOAL_STATUS_OK) return status;
+    if (abi->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
+    Turn& turn = of(abi);
+    const Rows& rows = *turn.durable_->rows().rows();
+    // A rehearsal logs nothing, and does not know the cluster's version.
+    if (rows.is_durable() && cluster::active_version() < expiring_rows_version) {
+      turn.explain_refusal(
+          "rows that expire need cluster version 4: finish the upgrade of the cluster first");
+      return SHOAL_STATUS_UNSUPPORTED;
+    }
+    if (expires_ms < abi->watermark_ms) {
+      if (expires_ms >= abi->event_time_ms) turn.verdict_ = Turn::Verdict::late;
+      return SHOAL_STATUS_INVALID_ARGUMENT;
+    }
+    return put_row(abi, *row, rows.expiry_at(std::min(expires_ms, journal::row_expiry_ms_max)));
   }
 
   static shoal_status row_erase(const shoal_turn* abi, shoal_bytes key) {
     if (const auto status = check_rows(abi, SHOAL_EFFECT_ROW_ERASE); status != SHOAL_STATUS_OK) return status;
+    if (seek_visible(abi, key, SHOAL_SEEK_EQUAL) == nullptr)
+      return unless_store_failed(abi, SHOAL_STATUS_NOT_FOUND);
     return unless_store_failed(abi, of(abi).durable_->rows().erase(to_view(abi->entity_id), to_view(key)));
   }
 

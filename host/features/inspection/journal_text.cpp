@@ -154,6 +154,7 @@ Json json_of_row(const journal::Reminder& row) {
   } else {
     object["value"] = json_of_bytes(row.payload);
   }
+  if (row.is_expiring_row()) object["expires_ms"] = row.expires_ms();
   return object;
 }
 
@@ -264,7 +265,8 @@ struct AddBody {
   void operator()(const journal::LightBegin& begin) const { object["settings"] = begin.settings; }
   void operator()(const journal::LightEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Annotation& annotation) const {
-    constexpr std::array kinds{"parked", "dropping_rows", "reordered", "receiver", "lost_timer"};
+    constexpr std::array kinds{"parked",     "dropping_rows", "reordered", "receiver",
+                               "lost_timer", "resets",        "horizon"};
     object[kinds.at(static_cast<std::size_t>(annotation.kind))] = {
         {"name", management::percent_encode(annotation.name)}, {"value", annotation.value}};
   }

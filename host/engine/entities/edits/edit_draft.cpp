@@ -187,9 +187,15 @@ Result<EditDraft> draft_row(Turn& turn, const Edit& edit, const EditOptions& opt
   }
   SHOAL_TRY(before, shown_row(turn, edit.id, key.text()));
   SHOAL_TRY(json, wanted_json(before, edit, options.mode));
+  RowChanges& changes = turn.durable()->rows();
+  const Row* former = changes.rows()->find(edit.id, key.text());
+  const RowExpiry expiry = former == nullptr ? RowExpiry{} : former->expiry();
   if (type.behaviour.set_row(turn.abi(), to_bytes(key.text()),
                              edit.is_deletion() ? null_bytes : to_bytes(json)) != SHOAL_STATUS_OK)
     return error(ErrorCode::refused, "the module rejects the row: {}", turn.error());
+  // The turn is not timed, so the module could not keep the expiry.
+  if (const Row* row = changes.rows()->find(edit.id, key.text()); row != nullptr && expiry.is_set())
+    changes.put(edit.id, key.text(), row->value(), expiry);
   SHOAL_TRY(after, shown_row(turn, edit.id, key.text()));
   return decide_edit(before, after, edit, options);
 }

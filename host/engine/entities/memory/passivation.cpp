@@ -35,6 +35,19 @@ void Passivation::passivate_idle(Turn& turn, const HasCapacity& has_capacity) {
   });
 }
 
+void Passivation::passivate_expired(Turn& turn, const HasCapacity& has_capacity) {
+  Rows& rows = context_.journal->rows();
+  const TypePolicy& policy = context_.policy;
+  const bool must_run = policy.has_workers || policy.remembers() || policy.stop_message;
+  for (const std::string& id : rows.take_emptied()) {
+    Entity* entity = entities_.find(id, hash_of(id));
+    if (must_run || entity == nullptr || !entities_.is_active(*entity) || !may_shed(*entity) ||
+        ShardEntities::durable(*entity).revision > 0 || rows.has(id))
+      continue;
+    if (!has_capacity() || !passivate(turn, *entity)) rows.note_emptied(id);
+  }
+}
+
 std::uint32_t Passivation::evict(Turn& turn, std::uint32_t& tries, const HasCapacity& has_capacity) {
   activity_.unlisted();
   if (!activity_.active_max()) return 0;

@@ -31,6 +31,9 @@ class Passivation {
 
   // Passivates entities that have been idle for too long. Each call examines a bounded number of entities.
   void passivate_idle(Turn& turn, const HasCapacity& has_capacity);
+  // Passivates the entities that have neither a stored state nor rows, now that their rows have expired.
+  // Requires: the shard is durable.
+  void passivate_expired(Turn& turn, const HasCapacity& has_capacity);
 
   // Passivates entities until the shard is within its limit, and returns how many were passivated. Each
   // candidate decrements `tries`. If `tries` or the capacity runs out, the shard is put on the lane's work

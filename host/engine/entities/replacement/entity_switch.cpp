@@ -20,7 +20,13 @@ Result<Entity*> EntitySwitch::switch_entity(const Turn& turn, Entity& entity) {
     entities_.cancel_move(entity);
     return std::move(made).error();
   }
-  return &finish_switch(constructor.get(), entity);
+  Entity& moved = finish_switch(constructor.get(), entity);
+  // An entity whose rows expire must not get a stored state only because the format has changed.
+  constructor.get().entity().type = to.type;
+  if (context_.journal)
+    context_.journal->entity_activated(constructor.get(), ShardEntities::slot(moved),
+                                       ShardEntities::durable(moved));
+  return &moved;
 }
 
 // A canary resets only a type that has no state to transfer: a failure there can still be rolled back.

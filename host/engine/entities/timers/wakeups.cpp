@@ -170,6 +170,8 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
     if (!life_.load_state(turn, *entity)) return {DeadLetterReason::unreadable};
   }
   context_.journal->enter(turn, ShardEntities::slot(*entity));
+  if (is_new && is_alarm)
+    context_.journal->entity_activated(turn, ShardEntities::slot(*entity), ShardEntities::durable(*entity));
   turn.enter(phase);
   const modules::EntityType& type = context_.type_of(*entity);
   if (is_alarm && !type.behaviour.takes_alarms()) return life_.unhandled(turn, *entity, is_new, "on_alarm");

@@ -113,6 +113,8 @@ class LedgerMover {
     engine::Annotations of_type;
     for (const ShardLedgers* one : former_) {
       one->annotations.for_each([&](journal::Annotation annotation) {
+        if (annotation.kind == resets || annotation.kind == horizon)
+          return;  // the new logs have no expired rows
         if (annotation.kind == parked)
           return additions_.add({type_, layout_.home(annotation.name)}, annotation);
         if (annotation.kind == reordered) annotation.value += of_type.value(reordered);

@@ -61,7 +61,7 @@ void for_each_entity(const journal::RecordBody& body, const std::function<void(s
   if (std::holds_alternative<journal::EntitiesStarted>(body)) std::ranges::for_each(items.ids, visit);
 }
 
-Result<void> split_record(const journal::RecordBody& body,
+Result<void> split_record(const journal::RecordBody& body, std::int64_t horizon_ms,
                           const std::function<ShardId(std::string_view id)>& home,
                           const std::function<Result<void>(ShardId, const journal::RecordBody&)>& take) {
   if (const auto* snapshot = std::get_if<journal::Snapshot>(&body))
@@ -69,8 +69,11 @@ Result<void> split_record(const journal::RecordBody& body,
   const Items<ItemView> items = items_of(body);
   std::map<ShardId, Items<ItemVector>> shares;
   for (const journal::StoredState& state : items.states) shares[home(state.entity)].states.push_back(state);
-  for (const journal::Reminder& reminder : items.reminders)
+  for (journal::Reminder reminder : items.reminders) {
+    if (reminder.is_expiring_row() && reminder.expires_ms() < horizon_ms)
+      reminder = {reminder.entity, reminder.name, journal::row_erased, ""};
     shares[home(reminder.entity)].reminders.push_back(reminder);
+  }
   for (const journal::ChangeTime& time : items.times) shares[home(time.entity)].times.push_back(time);
   for (const std::string_view id : items.ids) shares[home(id)].ids.push_back(id);
   if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {

@@ -87,8 +87,10 @@ Result<std::unique_ptr<Resharder>> Resharder::plan(std::filesystem::path directo
   SHOAL_TRY(ledgers, made->read_ledgers());
   SHOAL_TRY(tells, move_tells(made->exported_, made->layouts_, ledgers, made->additions_));
   made->rereads_records_ = !tells.unfinished.empty();
-  for (const auto& [shard, asker] : ledgers)
-    SHOAL_TRYV(made->asks_.move(*asker, made->exported_.id, made->additions_));
+  for (const auto& [shard, one] : ledgers) {
+    SHOAL_TRYV(made->asks_.move(*one, made->exported_.id, made->additions_));
+    made->horizons_[shard] = {one->last_reset, one->watermarks.output_ms};
+  }
   for (journal::JournalType& type : made->manifest_.types) {
     const Layout* layout = layout_of(made->layouts_, journal::type_number(type.name));
     if (layout == nullptr) continue;
@@ -196,6 +198,8 @@ Result<void> Resharder::split(const ExportedLog& former, const Layout& layout, O
   const std::function take = [&](ShardId shard, const journal::RecordBody& body) {
     return output.append({type, shard}, body);
   };
+  const journal::Sequence last_reset = horizons_.at(former.log_shard()).last_reset;
+  const std::int64_t output_ms = horizons_.at(former.log_shard()).output_ms;
   std::vector<MovedAsks::Answer> answers;
   return read_whole_records(directory_, former, [&](const journal::Record& record) -> Result<void> {
     answers.clear();
@@ -205,7 +209,7 @@ Result<void> Resharder::split(const ExportedLog& former, const Layout& layout, O
     }
     for (std::size_t index = 0; !answers.empty() && index < heirs.size(); ++index)
       SHOAL_TRYV(output.append(heirs[index], answers));
-    return split_record(record.body, home, take);
+    return split_record(record.body, record.header.sequence < last_reset ? INT64_MAX : output_ms, home, take);
   });
 }
 

@@ -3,6 +3,7 @@
 // module. It holds the ledgers of all logs in memory, and streams the entities and the request outcomes.
 // README.md has the rules. The calls block.
 
+#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <span>
@@ -31,6 +32,11 @@ class Resharder {
 
  private:
   class Output;
+  // A former log's rows have expired if they precede its last reset, or expire before its output watermark.
+  struct Horizon {
+    journal::Sequence last_reset;
+    std::int64_t output_ms = journal::no_watermark;
+  };
 
   Resharder(std::filesystem::path directory, Manifest exported, Layouts layouts);
   Result<AllLedgers> read_ledgers() const;
@@ -45,6 +51,7 @@ class Resharder {
   Manifest manifest_ = exported_;
   MovedAsks asks_{layouts_};
   Additions additions_;
+  std::map<journal::LogShard, Horizon> horizons_;
   bool rereads_records_ = false;
 };
 

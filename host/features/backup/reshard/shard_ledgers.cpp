@@ -37,6 +37,9 @@ void ShardLedgers::replay(const journal::Record& record) {
   } else if (const auto* newest = std::get_if<journal::Watermarks>(&record.body)) {
     watermarks = *newest;
   } else if (const auto* annotation = std::get_if<journal::Annotation>(&record.body)) {
+    if (annotation->kind == journal::AnnotationKind::resets &&
+        annotation->value != annotations.value(annotation->kind))
+      last_reset = record.header.sequence;
     annotations.replay(*annotation);
   }
 }

@@ -46,6 +46,7 @@ struct ShardLedgers {
   engine::CrashList crashes;
   engine::Annotations annotations;
   journal::Watermarks watermarks;
+  journal::Sequence last_reset;   // the first record that has the present number of resets
   bool is_transactional = false;  // its emits are exactly-once output
 };
 

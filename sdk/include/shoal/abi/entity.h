@@ -274,7 +274,8 @@ typedef struct shoal_effects {
    * a turn. `row_seek` and `row_erase` do not find it in a TIMED turn whose `watermark_ms` is later, nor in
    * any turn once the shard's output watermark is. `row_put` makes it permanent again. Returns UNSUPPORTED
    * unless the turn is TIMED and the cluster version is at least 4, and INVALID_ARGUMENT if the time is
-   * negative. */
+   * below `watermark_ms`. Like `set_alarm`, that makes the input late unless the time is before the turn's.
+   */
   shoal_status (*row_put_expiring)(const struct shoal_turn* turn, const shoal_row* row, int64_t expires_ms);
 } shoal_effects;
 

@@ -52,7 +52,8 @@ struct TimeOptions {
   std::uint64_t seed = 1;
   TimeBug bug = TimeBug::none;
   bool traces = false;
-  bool resets = false;  // the pipeline is reset in the middle; requires a plan without stashes
+  bool resets = false;   // the pipeline is reset in the middle; requires a plan without stashes
+  bool expires = false;  // windows are rows that expire at their alarms, and are never erased
 };
 
 struct TimeRun {

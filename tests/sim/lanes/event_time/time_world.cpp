@@ -261,6 +261,11 @@ void TimeWorld::check_recovery(Assignment& shard) {
     if (own.epoch < known.epoch || own.partitions_ms < known.partitions_ms || own.input_ms < known.input_ms ||
         own.output_ms < known.output_ms)
       run_.breach("a recovery has lowered a published watermark");
+    for (std::uint32_t key = 0; run_.options.expires && key < stages[shard.stage].key_count; ++key) {
+      const engine::Row* row = open->journal()->rows().seek(std::to_string(key), {}, SHOAL_SEEK_AT_OR_AFTER);
+      if (row != nullptr && row->expiry().time_ms < known.output_ms)
+        run_.breach("an expired row has returned");
+    }
   }
 }
 

@@ -48,6 +48,20 @@ TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {
   }
 }
 
+// A window that disappears too early, or returns after its alarm or a reset, gives a wrong output.
+TEST(TimeWorld, RowsExpireWithoutTurnsAndLeaveNothing) {
+  const char* only = std::getenv("SHOAL_SIM_SEED");
+  StoreCoverage coverage;
+  for (const std::uint64_t seed : seed_batch(seed_count({24, 4}))) {
+    if (only != nullptr && seed != std::stoull(only)) continue;
+    const bool resets = seed % 4 >= 2 && !TimeRun{{seed}}.plan.stashes;
+    coverage +=
+        expect_no_violation({.seed = seed, .traces = only != nullptr, .resets = resets, .expires = true})
+            .coverage;
+  }
+  EXPECT_TRUE(only != nullptr || is_sampled() || coverage.has_recoveries());
+}
+
 // In such runs, alignment can pause the record that would unstash the input that holds the watermark.
 TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
   for (const std::uint64_t seed : {66U, 76U, 168U, 188U, 202U, 280U})

@@ -78,6 +78,7 @@ shoal_status WindowType::receive(const shoal_turn* turn, std::uint64_t value) {
     check(emit_text(turn, fmt::format("untimed {}", value % passed_input)));
     return end(turn);
   }
+  if (run_.options.expires) touch(turn);
   if (turn->record != nullptr) {
     const Input& input = run_.plan.inputs.at(value);
     if (input.is_ignored) return end(turn);
@@ -102,13 +103,21 @@ shoal_status WindowType::receive(const shoal_turn* turn, std::uint64_t value) {
   return end(turn);
 }
 
+// Keeps a new entity from being stored, even if the turn does nothing else.
+void WindowType::touch(const shoal_turn* turn) {
+  const shoal_row row{to_bytes("-"), to_bytes("")};
+  check(turn->effects->row_put_expiring(turn, &row, turn->watermark_ms));
+  check(turn->effects->row_erase(turn, row.key));
+}
+
 void WindowType::add(const shoal_turn* turn, std::uint64_t value) {
   const OpenWindow empty{stages[stage_].window_end_ms(turn->event_time_ms)};
   const std::string key = empty.key();
   std::string sum = std::to_string(find_window(turn, SHOAL_SEEK_EQUAL, empty).value_or(empty).sum + value);
   if (run_.plan.has_tight_memory) sum.resize(1'000, ' ');  // the budget counts in steps of some KiB
   const shoal_row row{to_bytes(key), to_bytes(sum)};
-  check(turn->effects->row_put(turn, &row));
+  check(run_.options.expires ? turn->effects->row_put_expiring(turn, &row, empty.end_ms - 1)
+                             : turn->effects->row_put(turn, &row));
   if (!run_.has(TimeBug::alarm_keeps_latest) || !find_window(turn, SHOAL_SEEK_AFTER, empty))
     set_alarm(turn, empty.end_ms);
 }
@@ -117,10 +126,10 @@ shoal_status WindowType::close_window(const shoal_turn* turn) {
   run_.trace("{}/{} has its alarm at {}", table_.name, to_view(turn->entity_id), turn->event_time_ms);
   const std::optional<OpenWindow> window = find_window(turn, SHOAL_SEEK_AFTER);
   if (!window) return emit_text(turn, "an alarm without a window");
-  check(turn->effects->row_erase(turn, to_bytes(window->key())));
+  if (!run_.options.expires) check(turn->effects->row_erase(turn, to_bytes(window->key())));
   check(emit_text(turn, result_text(stage_, number_in(turn->entity_id), window->end_ms, window->sum)));
   pass_on(turn, next_value(window->sum));
-  if (const auto next = find_window(turn, SHOAL_SEEK_AFTER)) set_alarm(turn, next->end_ms);
+  if (const auto next = find_window(turn, SHOAL_SEEK_AFTER, *window)) set_alarm(turn, next->end_ms);
   return run_.strikes(100) ? shoal_status{SHOAL_STATUS_FAILED} : end(turn);
 }
 
@@ -150,7 +159,8 @@ void WindowType::tell_next(const shoal_turn* turn, shoal_bytes value) {
 
 // A retry discards the turn's effects, and makes records finish out of order.
 shoal_status WindowType::end(const shoal_turn* turn) {
-  if (!find_window(turn, SHOAL_SEEK_AFTER)) check(turn->effects->erase(turn));
+  const bool sees_all = !run_.options.expires || turn->timing != SHOAL_TIMING_TIMED;
+  if (sees_all && !find_window(turn, SHOAL_SEEK_AFTER)) check(turn->effects->erase(turn));
   return run_.strikes(turn->record != nullptr ? 12 : 40) ? SHOAL_STATUS_RETRY : SHOAL_STATUS_OK;
 }
 

@@ -25,6 +25,7 @@ class WindowType {
  private:
   shoal_status receive(const shoal_turn* turn, std::uint64_t value);
   shoal_status close_window(const shoal_turn* turn);
+  void touch(const shoal_turn* turn);
   void add(const shoal_turn* turn, std::uint64_t value);
   void set_alarm(const shoal_turn* turn, std::int64_t window_end_ms);
   void pass_on(const shoal_turn* turn, std::uint64_t number);

@@ -80,6 +80,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     shard_tables/rows_test.cpp
     shard_tables/source_positions_test.cpp
     shard_tables/stored_tables_test.cpp
+    shard_tables/expiring_rows_test.cpp
     entities/memory/stored_states_test.cpp
     shard_tables/tell_arrivals_test.cpp
     shard_tables/tell_queue_test.cpp

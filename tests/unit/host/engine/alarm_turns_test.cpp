@@ -1,5 +1,6 @@
 // Goal: an alarm takes effect once, after the watermark has passed it, and holds the watermark until then;
-// only timed turns set alarms and pass on their time. Method: fakes, with the watermark set by hand.
+// only timed turns set alarms and pass on their time. Rows expire by the same times. Method: fakes, with the
+// watermark set by hand.
 
 #include <functional>
 #include <map>
@@ -14,7 +15,8 @@
 namespace shoal::engine {
 namespace {
 
-// "set TIME" sets the alarm. The type is its own upstream.
+// "set TIME" sets the alarm. "keep TIME" puts a row that expires then, "find" seeks it, and "drop" erases it.
+// The type is its own upstream.
 class AlarmTurnsPart : public DeliveryPart {
  protected:
   AlarmTurnsPart() {
@@ -65,6 +67,17 @@ class AlarmTurnsPart : public DeliveryPart {
       if (for_ms > 0) pass_ms(100);
     }
   }
+  shoal_status status_of(std::string_view body, std::int64_t time_ms,
+                         shoal_timing timing = SHOAL_TIMING_TIMED) {
+    record_time_ms_ = time_ms;
+    give("a0", body, timing);
+    run_for_ms(0);
+    return set_status_;
+  }
+  bool has_row() { return shard().journal()->rows().has("a0"); }
+  void log_output(std::int64_t time_ms, std::uint64_t epoch = 0) {
+    shard().journal()->append_watermarks({epoch, time_ms, time_ms, time_ms});
+  }
   Reminders& alarms() const { return shard().journal()->reminders(); }
   std::int64_t held_ms() const {
     return alarms().earliest_alarm().value_or(Reminders::Alarm{"", -1}).time_ms;
@@ -93,7 +106,18 @@ class AlarmTurnsPart : public DeliveryPart {
       self->changes_ += self->ctx_.turn.durable()->reminders();
       return SHOAL_STATUS_OK;
     }
-    return self->fake_.receive(turns, slot, turn, 0, body);
+    const shoal_effects& effects = *turn->effects;
+    shoal_row row{to_bytes("key"), to_bytes("value")};
+    if (command.starts_with("keep ")) {
+      self->set_status_ = effects.row_put_expiring(turn, &row, std::stoll(std::string(command.substr(5))));
+    } else if (command == "find") {
+      self->set_status_ = effects.row_seek(turn, null_bytes, SHOAL_SEEK_AFTER, &row);
+    } else if (command == "drop") {
+      self->set_status_ = effects.row_erase(turn, row.key);
+    } else {
+      return self->fake_.receive(turns, slot, turn, 0, body);
+    }
+    return SHOAL_STATUS_OK;
   }
 
   static inline AlarmTurnsPart* self;
@@ -233,6 +257,82 @@ TEST_F(AlarmTurnsPart, AnEntityWithAnAlarmShowsItAndDoesNotExpire) {
   advance(0);
   EXPECT_EQ(shown.alarm_ms, 20);
   EXPECT_TRUE(shown.reminders.empty());
+}
+
+TEST_F(AlarmTurnsPart, ATimedTurnSeesRowsByItsOwnTimeAndAnyOtherByTheHorizon) {
+  EXPECT_EQ(status_of("keep 20", 10, SHOAL_TIMING_UNTIMED), SHOAL_STATUS_UNSUPPORTED);
+  EXPECT_EQ(status_of("keep 9", 10), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(status_of("keep " + std::to_string(INT64_MAX), 10), SHOAL_STATUS_OK);
+  reopen_from_checkpoint(0);
+  EXPECT_TRUE(has_row());
+  EXPECT_EQ(status_of("keep 20", 10), SHOAL_STATUS_OK);
+  EXPECT_EQ(status_of("find", 21), SHOAL_STATUS_NOT_FOUND);
+  EXPECT_EQ(status_of("drop", 21), SHOAL_STATUS_NOT_FOUND);
+  EXPECT_EQ(status_of("find", 20), SHOAL_STATUS_OK);
+  log_output(20);
+  EXPECT_EQ(status_of("find", 21, SHOAL_TIMING_UNTIMED), SHOAL_STATUS_OK);
+  log_output(21);
+  EXPECT_EQ(status_of("find", 0, SHOAL_TIMING_UNTIMED), SHOAL_STATUS_NOT_FOUND);
+}
+
+TEST_F(AlarmTurnsPart, AnEntityWithOnlyExpiringRowsLeavesNothing) {
+  for (const char* body : {"keep 20", "find", "set 20"}) status_of(body, 10);
+  close(0);
+  open(0);
+  advance(21);
+  EXPECT_EQ(fired_, Lines{"a0 20"});
+  due_.passivate_idle();
+  EXPECT_EQ(shard().entity_count(), 1U) << "it stays while it has rows";
+  log_output(21);
+  due_.passivate_idle();
+  EXPECT_EQ(shard().entity_count() + shard().states().ledger().size() + shard().journal()->rows().size(), 0U);
+  close(0);
+  open(0);
+  EXPECT_EQ(shard().erase(ctx_.turn, "a0", now_ns_).error().code, ErrorCode::not_found);
+}
+
+TEST_F(AlarmTurnsPart, AResetKeepsTheHorizonUntilItEndsAndThenLetsOldTimesRunAgain) {
+  const auto recover = [this] {
+    close(0);
+    open(0);
+  };
+  give("b0", "keep 30");
+  status_of("keep 20", 10);
+  log_output(21);
+  for (const std::uint64_t epoch : {1U, 3U}) shard().journal()->set_epoch(epoch);
+  recover();
+  EXPECT_FALSE(has_row());
+  EXPECT_TRUE(shard().journal()->rows().has("b0"));
+  shard().journal()->set_epoch(4);
+  recover();
+  EXPECT_FALSE(has_row() || shard().journal()->rows().has("b0"));
+  status_of("keep 20", 10);
+  log_output(15, 6);  // the type adopts the epoch of another pipeline
+  reopen_from_checkpoint(0);
+  EXPECT_TRUE(has_row());
+}
+
+TEST_F(AlarmTurnsPart, AnOperatorsEditKeepsTheExpiry) {
+  table_.parse_row_key = [](void*, shoal_bytes, shoal_bytes, const shoal_writer* key, const shoal_writer*) {
+    return key->write(key->state, to_bytes("key"));
+  };
+  table_.describe_row = [](void*, const shoal_row* row, const shoal_writer* to) {
+    const std::string json = fmt::format(R"({{"map":"m","key":1,"value":{}}})", row->value.size);
+    return to->write(to->state, to_bytes(json));
+  };
+  table_.set_row = [](void*, const shoal_turn* turn, shoal_bytes key, shoal_bytes json) {
+    const shoal_row row{key, json};
+    return turn->effects->row_put(turn, &row);
+  };
+  status_of("keep 20", 10);
+  ctx_.turn.begin(ShardId{0}, {"a0"});
+  shard().journal()->begin(ctx_.turn);
+  ctx_.turn.entity().type = &shard().generations().old_type();
+  ASSERT_TRUE(draft_row(ctx_.turn, {.id = "a0", .map = "m", .key = "1", .value = "7"},
+                        {management::EditMode::overwrite}));
+  const Row* row = shard().journal()->rows().find("a0", "key");
+  EXPECT_TRUE(row->value() == "7" && row->expiry().time_ms == 20);
+  ctx_.turn.roll_back();
 }
 
 }  // namespace

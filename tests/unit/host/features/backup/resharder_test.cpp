@@ -5,7 +5,6 @@
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include <random>
 
@@ -13,18 +12,16 @@
 #include "host/engine/shard_log/logged_ask.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
 #include "host/features/backup/export_files.hpp"
-#include "host/features/backup/export_writer.hpp"
+#include "tests/unit/host/features/backup/test_export.hpp"
 
 namespace shoal::backup {
 namespace {
 
-namespace fs = std::filesystem;
 using journal::LogShard;
 using testing::HasSubstr;
 
 enum class Bug : std::uint8_t { none, drops_tell, repeats_tell, loses_position, loses_outcome };
 
-const std::array<std::string, 2> type_names{"a", "b"};
 constexpr std::uint32_t topic = 77;
 constexpr std::int32_t partition_count = 9;
 
@@ -36,52 +33,6 @@ struct Facts {
   std::map<std::string, std::string> tells;      // the bodies that will be delivered, by sender and receiver
   std::map<std::string, std::string> asks;       // the bodies of the open asks and their outcomes, by asker
   std::map<std::int32_t, std::set<std::int64_t>> finished;  // the offsets of type a, by partition
-};
-
-// An export in a temporary directory.
-class TestExport {
- public:
-  using Placements = std::map<std::string, std::shared_ptr<const engine::Placement>>;
-
-  explicit TestExport(Placements own) : placements(std::move(own)) {
-    for (const auto& [type, placement] : placements)
-      manifest.types.push_back({type, placement->shard_count()});
-  }
-  TestExport(const TestExport&) = delete;
-  TestExport& operator=(const TestExport&) = delete;
-  ~TestExport() { fs::remove_all(directory); }
-
-  LogShard home(const std::string& type, std::string_view id) const {
-    return {journal::type_number(type), placements.at(type)->home(to_bytes(id))};
-  }
-  LogShard reader(std::int32_t partition) const {
-    return {journal::type_number("a"), placements.at("a")->shard_of(Partition{partition})};
-  }
-  static const std::string& name_of(TypeNumber type) {
-    return type_names.at(type == journal::type_number("a") ? 0 : 1);
-  }
-
-  void append(LogShard shard, const journal::RecordBody& body,
-              journal::Sequence first = journal::Sequence{1}) {
-    const auto [next, is_new] = next_.try_emplace(shard, first);
-    if (is_new) writer_->begin(name_of(shard.type), shard);
-    std::string bytes(journal::encoded_bytes(body), '\0');
-    journal::encode({shard, journal::Epoch{1}, next->second, journal::kind_of(body)}, body, bytes.data());
-    ++next->second.value;
-    writer_->record(shard, bytes);
-  }
-  // Each erasing record takes its own pass.
-  void finish() { ASSERT_TRUE(writer_->finish(manifest, 1)); }
-
-  static inline int count = 0;
-  const fs::path directory =
-      fs::temp_directory_path() / fmt::format("shoal-reshard-{}-{}", ::getpid(), ++count);
-  const Placements placements;
-  Manifest manifest{std::to_string(count), 1'000};
-
- private:
-  std::unique_ptr<ExportWriter> writer_ = std::move(ExportWriter::create(directory)).value();
-  std::map<LogShard, journal::Sequence> next_;
 };
 
 class Generator {
@@ -456,6 +407,37 @@ TEST(ExportWriter, ScrubsInSeveralPassesIfTheErasedIdsExceedItsMemory) {
                                    return success();
                                  }));
   EXPECT_EQ(remaining, "y");
+}
+
+// The new shards get the lowest output watermark, and know of no reset.
+TEST(Resharder, ErasesTheRowsThatHaveExpiredInTheirFormerShard) {
+  TestExport source({{"a", placement_of(2, "number")}});
+  const auto put = [&source](std::string_view id, std::string_view key, std::int64_t expires_ms) {
+    const journal::Reminder row{id, key, journal::row_put_expiring - expires_ms, ""};
+    source.append(source.home("a", id), journal::CheckpointPart{{}, {}, {&row, 1}});
+  };
+  const journal::Annotation reset{journal::AnnotationKind::resets, "", 1};
+  put("0", "before the reset", 100);
+  source.append(source.home("a", "0"), reset);
+  put("0", "expired", 49);
+  put("0", "live", 50);
+  source.append(source.home("a", "0"), reset);  // as in a checkpoint
+  source.append(source.home("a", "0"), journal::Watermarks{2, 50, 50, 50});
+  put("1", "in a slower shard", 49);
+  source.append(source.home("a", "1"), journal::Watermarks{2, 10, 10, 10});
+  source.finish();
+  const auto target = reshard(source, {{journal::type_number("a"), {"a", "", placement_of(1, "number"), 2}}});
+  std::set<std::string> live;
+  EXPECT_TRUE(read_whole_records(target.value()->directory, target.value()->manifest.logs.at(0),
+                                 [&](const journal::Record& record) -> Result<void> {
+                                   EXPECT_NE(record.header.kind, journal::RecordKind::annotation);
+                                   const auto* part = std::get_if<journal::CheckpointPart>(&record.body);
+                                   if (part != nullptr && !part->reminders.empty() &&
+                                       part->reminders[0].is_expiring_row())
+                                     live.emplace(part->reminders[0].name);
+                                   return success();
+                                 }));
+  EXPECT_THAT(live, testing::ElementsAre("in a slower shard", "live"));
 }
 
 std::string refusal_of(const journal::RecordBody& first, const journal::RecordBody& second = journal::Renew{},
