@@ -147,9 +147,7 @@ TEST_F(RocksCrashTest, ThousandsOfShardsShareOneFlush) {
 // The older log is cut within and between its two records, while the newer one survives.
 TEST_F(RocksCrashTest, TheWriteAheadLogsOfAnEarlierReleaseLeaveNoHole) {
   open();
-  store_.reset();
-  rocksdb::DB* database = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
+  auto database = open_directly();
   write_with_log(*database, 1);
   rocksdb::FlushOptions begin_only;
   begin_only.wait = false;
@@ -162,7 +160,7 @@ TEST_F(RocksCrashTest, TheWriteAheadLogsOfAnEarlierReleaseLeaveNoHole) {
   }
   const auto logs = files(".log");
   EXPECT_TRUE(database->ContinueBackgroundWork().ok());
-  delete database;
+  database.reset();
   ASSERT_EQ(logs.size(), 2U);
   image["notes.log"] = "not of the database";
   std::string& older = image[logs[0].filename()];

@@ -90,15 +90,11 @@ TEST_F(RocksRowsTest, ACompactionThatFindsDamageCostsOnlyTheCache) {
 
 TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
   ASSERT_TRUE(write_noise());
-  store_.reset();
   rocksdb::Options small_files;
   small_files.target_file_size_base = 200'000;
-  rocksdb::DB* database = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(small_files, directory_.string(), &database).ok());
   const rocksdb::CompactRangeOptions rewrite{.bottommost_level_compaction =
                                                  rocksdb::BottommostLevelCompaction::kForce};
-  EXPECT_TRUE(database->CompactRange(rewrite, nullptr, nullptr).ok());
-  delete database;
+  EXPECT_TRUE(open_directly(small_files)->CompactRange(rewrite, nullptr, nullptr).ok());
   auto tables = files(".sst");
   std::ranges::sort(tables);
   ASSERT_GT(tables.size(), 3U);
@@ -115,14 +111,12 @@ TEST_F(RocksRowsTest, AScanFailsAtADamagedFirstBlockOfAFile) {
 // The scan skips a deleted row right after the error. Such a deletion within a shard's rows remains if that
 // of the whole shard is split between files.
 TEST_F(RocksRowsTest, AScanFailsAtADamagedBlockBeforeARangeDeletion) {
-  store_.reset();
-  rocksdb::DB* database = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
+  auto database = open_directly();
   const std::string rows = rows_begin(stored_shard);
   EXPECT_TRUE(database->Put({}, rows + "x", "deleted").ok() &&
               database->CompactRange({}, nullptr, nullptr).ok());
   EXPECT_TRUE(database->DeleteRange({}, database->DefaultColumnFamily(), rows + "w", rows + "y").ok());
-  delete database;
+  database.reset();
   ASSERT_EQ(open(), StoreBeginning::as_left);
   ASSERT_TRUE(write_noise());
   open();

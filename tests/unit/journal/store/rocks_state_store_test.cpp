@@ -191,11 +191,7 @@ TEST_F(RocksStateStoreTest, ADatabaseWithAWrongFileIsRecreated) {
 TEST_F(RocksStateStoreTest, ADatabaseThatDoesNotSayWhoseItIsIsRecreated) {
   open();
   write({state("a", 1, "x")}, 5);
-  store_.reset();
-  rocksdb::DB* database = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
-  EXPECT_TRUE(database->Put({}, version_key(), "?").ok());
-  delete database;
+  put_in_log(version_key(), "?");
   expect_recreated("format version is unknown");
 }
 
@@ -296,7 +292,6 @@ TEST_F(RocksStateStoreTest, ItOpensWhereverTheDiskRefusesToGoOn) {
     for (char& byte : bytes) byte = static_cast<char>(random());
     const std::uint64_t next = through() + 1;
     write({state("a", next, bytes), state("e" + std::to_string(next), next, bytes)}, next);
-    store_.reset();
     put_in_log(state_key(stored_shard, "a"),
                state_value(state_key(stored_shard, "a"), state("a", next, bytes)));
     {

@@ -80,16 +80,21 @@ class RocksStateStoreTest : public testing::Test {
   }
   // Puts a value into the database past the store, which is closed for it and open afterwards.
   void plant(const std::string& key, const std::string& value) {
-    store_.reset();
     put_in_log(key, value);
     EXPECT_EQ(open(), StoreBeginning::as_left);
   }
-  // Leaves the value in a write-ahead log. Requires: the store is closed.
-  void put_in_log(const std::string& key, const std::string& value) const {
+  void put_in_log(const std::string& key, const std::string& value) {
+    EXPECT_TRUE(open_directly()->Put({}, key, value).ok());
+  }
+  // Closes the store, and opens its database with a single write-ahead log, which the store will replay.
+  std::unique_ptr<rocksdb::DB> open_directly(const rocksdb::Options& options = {}) {
+    store_.reset();
+    for (const auto& log : files(".log")) {
+      if (std::filesystem::is_empty(log)) std::filesystem::remove(log);
+    }
     rocksdb::DB* database = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open({}, directory_.string(), &database).ok());
-    EXPECT_TRUE(database->Put({}, key, value).ok());
-    delete database;
+    EXPECT_TRUE(rocksdb::DB::Open(options, directory_.string(), &database).ok());
+    return std::unique_ptr<rocksdb::DB>(database);
   }
   // Files of the database whose names end so, the oldest first.
   std::vector<std::filesystem::path> files(const std::string& ending) const {
