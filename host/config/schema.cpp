@@ -358,8 +358,8 @@ constexpr std::array all_keys = {
                                                 "How long a graceful shutdown may take before it is forced."),
     node_integer<&Node::latency_ms>(
         "latency", "\"50ms\"", 0, latency_ms_max, "ms",
-        "How long records and outputs may wait, so that they share requests to Kafka. Asks never wait. "
-        "Records that nobody waits for may take up to 200 ms."),
+        "How long records and outputs may wait to share requests to Kafka, or up to 200 ms if nobody awaits "
+        "them. Asks never wait."),
     tuning(live_node_integer<&Node::lane_spin_us>(
         "lane_spin", "\"0s\"", 0, 1'000'000, "us",
         "How long an idle lane busy-polls for work before it sleeps.")),
