@@ -267,7 +267,9 @@ bool ShardJournal::may_stay_unstored(const Turn& turn, std::string_view id) {
   if (!is_exempt && !tables_.rows.may_expire()) return false;
   const Row* first = tables_.rows.seek(id, {}, SHOAL_SEEK_AT_OR_AFTER);
   if (first == nullptr && is_exempt) tables_.rows.note_emptied(id);
-  return is_exempt || (first != nullptr && first->expires);
+  if (first == nullptr || is_exempt || first->expires) return is_exempt || first != nullptr;
+  const Row* last = tables_.rows.seek(id, "\xff", SHOAL_SEEK_BEFORE);  // a join's queue precedes its items
+  return last != nullptr && last->expires;
 }
 
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state,

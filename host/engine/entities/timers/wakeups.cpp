@@ -312,6 +312,9 @@ TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   if (context_.journal) {
     if (!life_.load_state(turn, entity)) return {};
     context_.journal->enter(turn, ShardEntities::slot(entity));
+    // An alarm may have awaited a state that does not exist.
+    if (context_.worker() == nullptr)
+      context_.journal->entity_activated(turn, ShardEntities::slot(entity), ShardEntities::durable(entity));
   }
   if (entities_.attachment_of(entity) != nullptr) waiting_.make_ready(entity);
   if (context_.generations().has_fallback()) return life_.run_scheduled(turn, entity, true, {});

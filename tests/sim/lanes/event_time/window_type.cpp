@@ -107,7 +107,7 @@ shoal_status WindowType::receive(const shoal_turn* turn, std::uint64_t value) {
 void WindowType::touch(const shoal_turn* turn) {
   const shoal_row row{to_bytes("-"), to_bytes("")};
   check(turn->effects->row_put_expiring(turn, &row, turn->watermark_ms));
-  check(turn->effects->row_erase(turn, row.key));
+  turn->effects->row_erase(turn, row.key);  // it fails if the store has, and the turn is then discarded
 }
 
 void WindowType::add(const shoal_turn* turn, std::uint64_t value) {
