@@ -40,6 +40,7 @@ class Waiter(_Scripted, blocking=True):
 class Script(_Scripted):
     items = shoal.Map(tuple[str, int], Item)
     queue = shoal.Deque(int)
+    tags = shoal.Set(str)
 
     @shoal.on_reply
     def replied(self, ctx, reply: list | shoal.AskError, label: str):

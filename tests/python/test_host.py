@@ -94,9 +94,11 @@ class Turns(ScriptedCase):
         self.assertIn("cuont", self.shoal(*edit, "--patch", '{"cuont": 4}', code=1))
         self.assertIn("`$.weight`", self.shoal(*item, "--patch", '{"weight": ""}', code=1))
         self.assertIn("consecutive", self.shoal(*edit, "--map", "queue", "--key", "9", "1", code=1))
-        self.assertEqual([4, [2, 3]], self.value("self.count, list(self.queue)", "r"))
+        self.shoal(*edit, "--map", "tags", "--key", '"new"', "null")
+        self.assertEqual([4, [2, 3], ["new"]], self.value("self.count, [*self.queue], [*self.tags]", "r"))
         shown = self.shoal("entity", "show", "script", "r", "--rows")
         self.assertIn('{"map":"items","key":["a",1],"value":{"weight":5}}', shown)
+        self.assertIn('{"map":"tags","key":"new","value":null}', shown)
 
 
 if __name__ == "__main__":
