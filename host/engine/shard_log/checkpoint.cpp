@@ -7,6 +7,7 @@ namespace shoal::engine {
 namespace {
 
 constexpr std::size_t checkpoint_part_bytes = 256 * 1024;  // of one table, in one step
+constexpr std::size_t short_log_intervals = 2;             // a log below so many is cheap to tidy
 
 }  // namespace
 
@@ -46,8 +47,8 @@ journal::LogSummary Checkpoint::summary() const {
 
 // Claims of former owners retain their files even if nothing was written. A checkpoint releases both.
 void Checkpoint::recovered() {
-  is_required_ = is_replaying_;
   const bool is_wanted = is_replaying_ || (has_former_owners_ && !is_resumed_ && !is_large());
+  is_required_ = is_replaying_ || (is_wanted && log_bytes() / short_log_intervals < interval_bytes_min_);
   interval_bytes_ = is_wanted ? 0 : std::max(interval_bytes_min_, 2 * last_bytes_);
   if (std::exchange(is_replaying_, false)) earlier_bytes_ += needs_.log.repeated_bytes();
 }
