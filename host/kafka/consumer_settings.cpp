@@ -64,10 +64,11 @@ void PacedFetches::assigned() {
   update();
 }
 
-void PacedFetches::taken(PartitionSlot slot, std::span<const shoal_record> records) {
+void PacedFetches::taken(PartitionSlot slot, std::span<const shoal_record> records,
+                         std::size_t message_count) {
   if (records.empty() || !pacer_) return;
-  std::size_t bytes = records.size() * journal::kafka_record_overhead_bytes;
-  for (const shoal_record& record : records) bytes += record.value.size;
+  std::size_t bytes = message_count * journal::kafka_record_overhead_bytes;
+  for (const shoal_record& record : records) bytes += record.key.size + record.value.size;
   pacer_->taken(slot, bytes, std::chrono::steady_clock::now());
   update();
 }

@@ -22,7 +22,8 @@ class PacedFetches {
   // `client` must outlive this object.
   void start(rd_kafka_t* client, const config::Kafka& kafka, const LaneConsumer::Options& options);
   void assigned();
-  void taken(PartitionSlot slot, std::span<const shoal_record> records);
+  // The records have come from `message_count` further messages of librdkafka, which may be whole batches.
+  void taken(PartitionSlot slot, std::span<const shoal_record> records, std::size_t message_count);
   void set_beat(std::chrono::milliseconds beat) {
     if (pacer_) pacer_->set_beat(beat);
   }

@@ -492,7 +492,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
     state_->taking.reset();
   }
   state_->limiter.taken(index, records.first(filled));
-  state_->fetches.taken(index, records.first(filled));
+  state_->fetches.taken(index, records.first(filled), slot.ahead.take_opened_count());
   return filled;
 }
 

@@ -73,6 +73,7 @@ bool ReadAhead::open_next(const Input& input) {
     const std::int32_t epoch = rd_kafka_message_leader_epoch(message.get());
     if (epochs_.admits(epoch, input.next)) {
       open_ = std::move(message);
+      ++opened_count_;
       cursor_ = RecordCursor(open_.get());
       return true;
     }

@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "host/kafka/epoch_check.hpp"
@@ -65,6 +66,8 @@ class ReadAhead {
   EpochCheck& epochs() { return epochs_; }
   // The id of the broker that has sent the latest record or end of the partition, or -1.
   std::int32_t broker() const { return broker_; }
+  // Returns how many messages have been opened since the last call.
+  std::size_t take_opened_count() { return std::exchange(opened_count_, 0); }
   // These two functions count the queue too. Only the patched library knows the bytes.
   std::size_t message_count(rd_kafka_queue_t* queue) const;
   std::optional<std::size_t> payload_bytes(rd_kafka_queue_t* queue) const;
@@ -82,6 +85,7 @@ class ReadAhead {
   std::size_t bytes_ = 0;                    // of their payloads
   std::vector<std::int64_t> timestamps_ms_;  // those from `peeked_first_` on belong to the next records
   std::size_t peeked_first_ = 0;
+  std::size_t opened_count_ = 0;
   std::int32_t broker_ = -1;
   EpochCheck epochs_;
 };

@@ -63,20 +63,24 @@ void CommitPacer::submit_all() {
   listed_.clear();
 }
 
-// The end of a backlog is committed as promptly as outputs, so that the backlog is seen to be over.
+// The end of a backlog is committed as promptly as outputs, so that the backlog is seen to be over. It has
+// not ended while more work arrives, or a small commit would follow each full one.
 void CommitPacer::schedule(ShardJournal& journal, std::int64_t now_ns) {
   CommitSchedule& own = journal.schedule();
   own.is_listed = false;
   if (!journal.has_unsubmitted()) return unschedule(journal);
+  const bool goes_on = own.bytes > own.counted_bytes && own.due_ns > now_ns;
   bytes_ += own.bytes - std::exchange(own.counted_bytes, own.bytes);
-  if (own.was_full) own.wait = std::min(own.wait, CommitWait::outputs);
+  const bool is_tail = own.was_full && own.wait == CommitWait::state;
+  if (own.was_full && !is_tail) own.wait = std::min(own.wait, CommitWait::outputs);
   std::int64_t due_ns = now_ns;
   if (is_urgent(own)) {
     has_news_ = true;
   } else if (own.submitted_ns) {
     due_ns = paced_due_ns(own, now_ns);
   }
-  if (own.due_ns && *own.due_ns <= due_ns) return;
+  if (is_tail) due_ns = std::min(due_ns, now_ns + own.intervals.latency_ns);
+  if (own.due_ns && *own.due_ns <= due_ns && !(is_tail && goes_on)) return;
   if (own.due_ns) due_.erase({*own.due_ns, journal.log_shard()});
   own.due_ns = due_ns;
   due_.emplace(std::pair(due_ns, journal.log_shard()), &journal);

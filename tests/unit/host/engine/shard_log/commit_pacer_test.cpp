@@ -120,6 +120,18 @@ TEST_F(CommitPacerTest, AFullBatchDoesNotWaitAndItsTailOnlyBriefly) {
   EXPECT_EQ(pass_ms(50), paced_);
 }
 
+TEST_F(CommitPacerTest, ABacklogThatGoesOnHasNoTail) {
+  journal_.schedule().bytes += CommitPacer::shard_bytes_max;
+  EXPECT_EQ(append(CommitWait::state), urgent_);
+  for (int batch = 0; batch < 5; ++batch) {
+    EXPECT_EQ(append(CommitWait::state), none_);
+    EXPECT_EQ(pass_ms(40), none_);
+  }
+  pacer_.add(journal_, CommitWait::state);
+  EXPECT_EQ(pass_ms(0), none_);
+  EXPECT_EQ(pass_ms(10), paced_) << "a tick is no work";
+}
+
 TEST_F(CommitPacerTest, BackPressureEndsTheWait) {
   append(CommitWait::state);
   append(CommitWait::state);
