@@ -1,7 +1,6 @@
 #include "journal/store/rocks_options.hpp"
 
 #include <rocksdb/cache.h>
-#include <rocksdb/convenience.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/slice_transform.h>
@@ -10,7 +9,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <vector>
 
 #include "journal/store/store_codec.hpp"
 
@@ -32,9 +30,9 @@ constexpr double index_cache_share = 0.9;
 // Each read probes the filters of all sorted runs. Writes stall at the maximum.
 constexpr int sorted_runs_target = 10;
 constexpr int sorted_runs_max = 30;
-// A run is merged with newer ones that have half its size. With RocksDB's default, a few runs of similar
-// size would stay apart, and each small flush would then rewrite a large run.
-constexpr unsigned merge_ratio_percent = 100;
+// A run is merged with newer ones that have two thirds of its size. With RocksDB's default, a few runs of
+// similar size would stay apart, and each small flush would then rewrite a large run.
+constexpr unsigned merge_ratio_percent = 50;
 constexpr unsigned obsolete_percent_max = 100;  // of the oldest run
 constexpr std::size_t compaction_read_bytes = 128 * 1024;
 
@@ -55,7 +53,7 @@ class RowPrefix final : public rocksdb::SliceTransform {
   bool InDomain(const rocksdb::Slice& key) const override { return !Transform(key).empty(); }
 };
 
-// Universal compaction rewrites a state about once for each tripling of the store. It must not be triggered
+// Universal compaction rewrites a state about once for each doubling of the store. It must not be triggered
 // by deletions, because it would then merge each such flush with the whole store.
 void set_compaction(rocksdb::Options& database) {
   database.compaction_style = rocksdb::kCompactionStyleUniversal;
@@ -90,10 +88,8 @@ rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
   database.create_if_missing = true;
   database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   database.table_factory = RocksDisk::watch(database.table_factory);
-  // Most reads miss the cache, and each then decompresses a block. LZ4 does that faster than the default.
-  const std::vector<rocksdb::CompressionType> supported = rocksdb::GetSupportedCompressions();
-  if (std::ranges::count(supported, rocksdb::kLZ4Compression) > 0)
-    database.compression = rocksdb::kLZ4Compression;
+  // Most reads miss the cache, and would each decompress a block. Even LZ4 slows compactions by a third.
+  database.compression = rocksdb::kNoCompression;
   // A filter spares most reads the search of the memtables.
   database.memtable_whole_key_filtering = true;
   database.memtable_prefix_bloom_size_ratio = memtable_filter_share;

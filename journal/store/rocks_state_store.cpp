@@ -21,6 +21,11 @@ namespace shoal::journal {
 
 namespace {
 
+// The read that follows a hit probes the filters again. So while a lane has only hits, it guesses instead.
+constexpr std::uint64_t hit_streak_min = 16;
+constexpr std::uint64_t guesses_per_probe = 16;
+thread_local std::uint64_t hit_streak = 0;
+
 rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
 std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
 
@@ -116,8 +121,11 @@ class RocksStateStore final : public StateStore {
     const Condition condition = condition_of(shard);
     if (condition != Condition::as_stored || opening_.database == nullptr)
       return condition == Condition::lost;
+    if (hit_streak >= hit_streak_min && ++hit_streak % guesses_per_probe != 0) return true;
     std::string unused;
-    return opening_.database->KeyMayExist({}, state_key(shard, entity), &unused);
+    const bool may_exist = opening_.database->KeyMayExist({}, state_key(shard, entity), &unused);
+    hit_streak = may_exist ? hit_streak + 1 : 0;
+    return may_exist;
   }
 
   Result<std::optional<std::string>> read_row(LogShard shard, std::string_view row) override {
