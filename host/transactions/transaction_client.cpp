@@ -1,5 +1,6 @@
 #include "host/transactions/transaction_client.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 
@@ -154,21 +155,15 @@ Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Out
   return success();
 }
 
+// The shards take turns, because each often feeds a single partition. librdkafka has one request in flight
+// for each partition, and busy-waits if all of its queued records wait for those requests.
 Result<void> TransactionClient::send(const Transaction& request) {
   tags_.clear();
-  for (const Transaction::Part& part : request.parts) {
-    journal::Sequence previous;
-    for (const auto& [batch, first, end] : part.slices) {
-      for (std::size_t at = first; at < end; ++at) {
-        const engine::OutboxRecord emit = emit_at(*batch, at);
-        const journal::Sequence sequence = batch->sequences[at];
-        const bool begins_record = std::exchange(previous, sequence) != sequence;
-        if ((begins_record && request.is_probe) || request.waits_before(at)) SHOAL_TRYV(producer_->flush());
-        if (begins_record || request.is_probe || tags_.back().output != emit.output)
-          tags_.push_back({part.stream, sequence, emit.output, at});
-        SHOAL_TRYV(producer_->send(
-            {emit.output, tags_.size() - 1, emit.key, emit.value, emit.headers, emit.timestamp_ms}));
-      }
+  std::size_t rounds = 0;
+  for (const Transaction::Part& part : request.parts) rounds = std::max(rounds, part.slices.size());
+  for (std::size_t round = 0; round < rounds; ++round) {
+    for (const Transaction::Part& part : request.parts) {
+      if (round < part.slices.size()) SHOAL_TRYV(send(request, part.stream, part.slices[round]));
     }
   }
   // The marks travel while the emits do, except at first: the first failure hides the other's cause.
@@ -176,6 +171,22 @@ Result<void> TransactionClient::send(const Transaction& request) {
   const Result<void> marked = add_marks(request);
   SHOAL_TRYV(producer_->flush());
   return marked;
+}
+
+Result<void> TransactionClient::send(const Transaction& request, const engine::EmitStreamId& stream,
+                                     const Transaction::Slice& slice) {
+  for (std::size_t at = slice.first; at < slice.end; ++at) {
+    const engine::OutboxRecord emit = emit_at(*slice.batch, at);
+    const journal::Sequence sequence = slice.batch->sequences[at];
+    const bool begins_record =
+        tags_.empty() || tags_.back().sequence != sequence || tags_.back().stream != stream;
+    if ((begins_record && request.is_probe) || request.waits_before(at)) SHOAL_TRYV(producer_->flush());
+    if (begins_record || request.is_probe || tags_.back().output != emit.output)
+      tags_.push_back({stream, sequence, emit.output, at});
+    SHOAL_TRYV(producer_->send(
+        {emit.output, tags_.size() - 1, emit.key, emit.value, emit.headers, emit.timestamp_ms}));
+  }
+  return success();
 }
 
 Result<void> TransactionClient::add_marks(const Transaction& request) {

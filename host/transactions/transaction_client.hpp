@@ -51,6 +51,8 @@ class TransactionClient {
   Result<void> check_outputs(const Transaction::Part& part, Outcome& outcome);
   Result<void> read_new_floors(const OutputOffsets& floors, Outcome& outcome);
   Result<void> send(const Transaction& request);
+  Result<void> send(const Transaction& request, const engine::EmitStreamId& stream,
+                    const Transaction::Slice& slice);
   Result<void> add_marks(const Transaction& request);
   Error refusal_of(engine::OutputIndex output, const Error& cause) const;
 
