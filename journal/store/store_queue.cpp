@@ -151,7 +151,9 @@ void StoreQueue::do_open(const Open& command) {
   } else if (mark.value()) {
     const MarkVerdict verdict = judge(*mark.value(), command.epochs);
     if (verdict == MarkVerdict::stands) return report(StoreOpened{command.of, mark.value(), {}});
-    why = text_of(verdict);
+    // A kill leaves such a mark if the log was truncated after the last flush. That is no fault.
+    const bool is_behind = !command.epochs.empty() && mark.value()->epoch < command.epochs.front().epoch;
+    if (!is_behind) why = text_of(verdict);
     was_outdated = verdict == MarkVerdict::unknown_epoch;
   }
   const auto dropped = store_.drop(shard);

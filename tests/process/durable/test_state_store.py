@@ -123,8 +123,8 @@ class StateStore(unittest.TestCase):
     def test_a_listing_that_finds_damage_has_the_idle_shard_rebuilt(self):
         host = self.make_host().start_ready()
         self.add_to_many(host)
-        self.assertEqual(0, host.stop())
-        host.start_ready()  # which moves the states into table files
+        self.assertEqual(0, host.stop())  # which moves the states into table files
+        host.start_ready()
         for name in self.store(host).glob("*.sst"):
             with name.open("r+b") as table:
                 table.seek(name.stat().st_size // 2)

@@ -63,6 +63,30 @@ class StoreSweeperTest : public testing::Test {
   std::optional<StoreQueue> queue_;
 };
 
+TEST_F(StoreSweeperTest, AShardThatIsBehindItsTruncatedLogGoesWithoutAComplaint) {
+  struct Complaints final : StoreListener {
+    void store_opened(const StoreOpened& outcome) override { text += outcome.dropped; }
+    void states_written(const StatesWritten&) override {}
+    void states_read(const StatesRead&) override {}
+    void states_walked(const StatesWalked&) override {}
+    void store_closed(const StoreClosed&) override {}
+    void store_failed(const StoreFailed& outcome) override { text += outcome.message; }
+    void store_stuck(const std::string& message) override { text += message; }
+    void store_goes_on() override {}
+    std::string text;
+  };
+  const auto complaints_at = [this](LogShard shard, Epoch oldest) {
+    queue_->open({shard, 2}, {{oldest, OwnerId(10), Sequence(20), Sequence(30)}});
+    queue_->work();
+    Complaints complaints;
+    EXPECT_TRUE(queue_->poll(complaints));
+    EXPECT_FALSE(has(shard));
+    return complaints.text;
+  };
+  EXPECT_EQ(complaints_at(leaving_shard, Epoch(2)), "");
+  EXPECT_EQ(complaints_at(staying_shard, Epoch(0)), text_of(MarkVerdict::unknown_epoch));
+}
+
 TEST_F(StoreSweeperTest, AShardGoesWithTheSecondSweepAfterItWasClosed) {
   EXPECT_EQ(sweeper_->sweep(), 0U);
   close(leaving_shard);
