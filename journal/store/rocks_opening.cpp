@@ -1,7 +1,6 @@
 #include "journal/store/rocks_opening.hpp"
 
 #include <fcntl.h>
-#include <rocksdb/write_batch.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -3,6 +3,7 @@
 // empty if it is damaged. They block on the disk.
 
 #include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
 
 #include <cstdint>
 #include <memory>
