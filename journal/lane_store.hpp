@@ -55,7 +55,7 @@ struct StoreOpened {
   StoreShard of;
   // How much of the shard's log the store reflects. It is absent if the store now has no data for the shard.
   std::optional<StoreMark> mark;
-  std::string dropped;        // why the shard's data was dropped; empty if nothing was dropped
+  std::string dropped;        // why the shard's data was dropped, if that was because of a fault
   bool was_outdated = false;  // the data was dropped because the log no longer has the mark's epoch
 };
 

@@ -10,9 +10,8 @@
 #include <algorithm>
 #include <memory>
 
-#include "journal/store/store_codec.hpp"
-
 #include "journal/store/rocks_disk.hpp"
+#include "journal/store/store_codec.hpp"
 
 namespace shoal::journal {
 

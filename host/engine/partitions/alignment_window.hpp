@@ -24,13 +24,18 @@ class AlignmentWindow {
     samples_[oldest_] = watermark_ms;
     oldest_ = (oldest_ + 1) % samples_.size();
   }
-  // These return INT64_MIN until there have been enough records. `recent_ms` is a quarter of a window old.
-  std::int64_t recent_ms() const { return samples_[(oldest_ + samples_.size() * 3 / 4) % samples_.size()]; }
-  std::int64_t oldest_ms() const { return samples_[oldest_]; }
-  std::int64_t newest_ms() const { return samples_[(oldest_ + samples_.size() - 1) % samples_.size()]; }
+  // These return the watermark as it was a whole window, a quarter or a 25th of one ago, or INT64_MIN until
+  // there have been enough records.
+  std::int64_t oldest_ms() const { return part_ago_ms(1); }
+  std::int64_t recent_ms() const { return part_ago_ms(4); }
+  std::int64_t narrow_ms() const { return part_ago_ms(25); }
 
  private:
   static constexpr std::uint64_t samples_max = 200;
+
+  std::int64_t part_ago_ms(std::size_t parts) const {
+    return samples_[(oldest_ + samples_.size() * (parts - 1) / parts) % samples_.size()];
+  }
 
   std::vector<std::int64_t> samples_;  // a ring buffer
   std::uint64_t stride_;

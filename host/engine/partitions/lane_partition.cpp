@@ -255,13 +255,14 @@ std::int64_t LanePartition::watermark_ms() const {
   return std::min(time_->watermark().at_ms(ledger_.committable()), forwarded_watermark_ms(*this));
 }
 
-// While the memory for rows is full, only the slowest partitions should open windows.
+// While the memory for rows is full, windows that open far ahead would be evicted. A small lead remains,
+// which covers the commits that the pipeline's watermark needs to advance.
 std::int64_t LanePartition::admitted_until_ms() const {
   if (time_ == nullptr) return INT64_MAX;
   const ShardWatermarks& known = shard_->journal()->watermarks();
   const AlignmentWindow& recent = time_->alignment();
   const bool is_ahead =
-      (known.is_memory_full() ? recent.newest_ms() : recent.oldest_ms()) > known.pipeline_ms();
+      (known.is_memory_full() ? recent.narrow_ms() : recent.oldest_ms()) > known.pipeline_ms();
   return is_ahead ? admitted_until_ms_ : INT64_MAX;
 }
 

@@ -117,7 +117,15 @@ TEST_F(PartitionTimeTest, AlignmentLooksBackOneWindowOfRecords) {
   EXPECT_EQ(time_->alignment().oldest_ms(), INT64_MIN);
   for (const std::int64_t time_ms : {300, 400}) consume(time_ms);
   EXPECT_EQ(time_->alignment().oldest_ms(), 190);
-  EXPECT_EQ(time_->alignment().newest_ms(), 390);
+  EXPECT_EQ(time_->alignment().narrow_ms(), 390);
+}
+
+TEST(AlignmentWindow, AFullMemoryLeavesALeadOfSomeThousandRecords) {
+  AlignmentWindow window(100'000);
+  for (std::int64_t record = 1; record <= 150'000; ++record) window.add(record);
+  EXPECT_EQ(window.oldest_ms(), 50'500);
+  EXPECT_EQ(window.recent_ms(), 125'500);
+  EXPECT_EQ(window.narrow_ms(), 146'500);
 }
 
 TEST(LeadWatch, FollowsOnlyWhatPrecededAProbeAndWaitsAgainAfterACommonSilence) {
