@@ -36,8 +36,11 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
     return false;
   // Erasures add little to the log, so they alone would never free the space of the erased entities.
   if (2 * state_count() < progress_.state_count_max) journal.checkpoint().request_smaller();
-  if (journal.checkpoint().is_due() && journal.checkpoint().may_postpone())
+  if (journal.checkpoint().is_due() && journal.checkpoint().may_postpone()) {
     journal.checkpoint().postpone(estimate_bytes());
+    progress_.target = Target::log;  // nothing is copied to the store
+    progress_.state_count_max = state_count();
+  }
   if (journal.store().has_failed()) return false;
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
