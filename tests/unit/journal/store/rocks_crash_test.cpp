@@ -110,7 +110,11 @@ TEST_F(RocksCrashTest, APowerCutLeavesAPrefixOfTheWrites) {
     for (const auto& image : files_->take_images()) {
       const OpenedStore opened = open_image(image);
       const Content found = *seen.insert(content_of(*opened.store)).first;
-      EXPECT_EQ(opened.beginning, StoreBeginning::as_left) << opened.message;
+      // While the database opens, CURRENT may name a manifest that its directory has not yet synced.
+      const std::string& current = image.at("CURRENT");
+      const bool has_manifest = image.contains(current.substr(0, current.find('\n')));
+      EXPECT_EQ(opened.beginning, has_manifest ? StoreBeginning::as_left : StoreBeginning::damaged)
+          << opened.message;
       ASSERT_TRUE(prefixes.contains(found)) << testing::PrintToString(found);
     }
     EXPECT_GE(seen.size(), 5U);
