@@ -19,6 +19,7 @@
 #include "host/kafka/read_ahead.hpp"
 #include "journal/kafka/fetch_wait.hpp"
 #include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/kafka_function.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -117,7 +118,10 @@ struct LaneConsumer::State {
     rd_kafka_topic_partition_t& entry =
         *rd_kafka_topic_partition_list_add(list.get(), slot.topic.c_str(), slot.partition.value);
     entry.offset = position.offset.value;
-    rd_kafka_topic_partition_set_leader_epoch(&entry, position.epoch);
+    static const auto set_leader_epoch =
+        journal::find_kafka_function<decltype(rd_kafka_topic_partition_set_leader_epoch)>(
+            "rd_kafka_topic_partition_set_leader_epoch");
+    set_leader_epoch(&entry, position.epoch);
     const ErrorHandle failure{rd_kafka_seek_partitions(fetcher_of(slot), list.get(), 0)};
     if (failure || entry.err != RD_KAFKA_RESP_ERR__IN_PROGRESS)
       halt_until_reassigned(index, slot.next, "could not be fetched again");

@@ -1,11 +1,10 @@
 #include "host/kafka/read_ahead.hpp"
 
-#include <dlfcn.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "host/kafka/consumed_record.hpp"
+#include "journal/kafka/kafka_function.hpp"
 
 namespace shoal::kafka {
 
@@ -15,20 +14,21 @@ constexpr std::size_t read_ahead_max = 512;
 // librdkafka refills what is taken from its queue, so the held messages add to a partition's memory.
 constexpr std::size_t read_ahead_bytes = 64 * 1024;
 
-// whole_batches.patch adds these functions. They are null if the process has loaded another librdkafka. Weak
-// references would not do, because mold makes them strong if the library defines them at link time.
+// whole_batches.patch adds these functions. They are null if the process has loaded another librdkafka.
 struct PatchedFunctions {
   using Accepts = int(const void* records, std::size_t size, std::int32_t last_offset_delta);
 
-  template <class Function>
-  static Function* find(const char* name) {
-    return reinterpret_cast<Function*>(::dlsym(RTLD_DEFAULT, name));
-  }
-
-  void (*take_batches)(rd_kafka_t*, Accepts*) = find<void(rd_kafka_t*, Accepts*)>("rd_kafka_take_batches");
+  void (*take_batches)(rd_kafka_t*, Accepts*) =
+      journal::find_kafka_function<void(rd_kafka_t*, Accepts*)>("rd_kafka_take_batches");
   std::size_t (*queue_bytes)(rd_kafka_queue_t*) =
-      find<std::size_t(rd_kafka_queue_t*)>("rd_kafka_queue_bytes");
+      journal::find_kafka_function<std::size_t(rd_kafka_queue_t*)>("rd_kafka_queue_bytes");
 };
+
+std::int32_t leader_epoch_of(const rd_kafka_message_t* message) {
+  static const auto epoch_of =
+      journal::find_kafka_function<decltype(rd_kafka_message_leader_epoch)>("rd_kafka_message_leader_epoch");
+  return epoch_of(message);
+}
 
 const PatchedFunctions patched;
 
@@ -70,7 +70,7 @@ bool ReadAhead::open_next(const Input& input) {
       if (!input.on_error(*message)) break;
       continue;
     }
-    const std::int32_t epoch = rd_kafka_message_leader_epoch(message.get());
+    const std::int32_t epoch = leader_epoch_of(message.get());
     if (epochs_.admits(epoch, input.next)) {
       open_ = std::move(message);
       ++opened_count_;
@@ -91,7 +91,7 @@ bool ReadAhead::begin_validation(const Input& input, std::int32_t epoch) {
     const MessageHandle message(messages_[first_++]);
     bytes_ -= message->len;
     if (!is_error(message.get())) {
-      epoch = std::max(epoch, rd_kafka_message_leader_epoch(message.get()));
+      epoch = std::max(epoch, leader_epoch_of(message.get()));
     } else if (message->err != RD_KAFKA_RESP_ERR__PARTITION_EOF &&
                message->err != RD_KAFKA_RESP_ERR__BAD_MSG) {
       if (!input.on_error(*message)) return false;
@@ -128,7 +128,7 @@ std::span<const std::int64_t> ReadAhead::peek(const Input& input) {
     for (Offset next = input.next; timestamps_ms_.size() < read_ahead_max; next = Offset{record.offset + 1}) {
       if (ahead.is_at_end()) {
         if (following == end_ || is_error(messages_[following]) ||
-            rd_kafka_message_leader_epoch(messages_[following]) != rd_kafka_message_leader_epoch(open_.get()))
+            leader_epoch_of(messages_[following]) != leader_epoch_of(open_.get()))
           break;
         ahead = RecordCursor(messages_[following++]);
       }

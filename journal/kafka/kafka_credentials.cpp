@@ -1,6 +1,5 @@
 #include "journal/kafka/kafka_credentials.hpp"
 
-#include <dlfcn.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "journal/kafka/kafka_config.hpp"
+#include "journal/kafka/kafka_function.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::journal {
@@ -175,10 +175,8 @@ void KafkaCredentials::update(rd_kafka_t* client, const KafkaLogin& former) {
     rd_kafka_AdminOptions_t* options = rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_DESCRIBECLUSTER);
     rd_kafka_AdminOptions_set_request_timeout(options, 1, nullptr, 0);
     rd_kafka_AdminOptions_set_opaque(options, this);
-    // A librdkafka that lacks this function must still load, so that make_kafka_conf can say what to install.
-    // A weak reference does not suffice, because mold makes it a strong one.
-    const auto describe_cluster = reinterpret_cast<decltype(&rd_kafka_DescribeCluster)>(
-        ::dlsym(RTLD_DEFAULT, "rd_kafka_DescribeCluster"));
+    const auto describe_cluster =
+        find_kafka_function<decltype(rd_kafka_DescribeCluster)>("rd_kafka_DescribeCluster");
     SHOAL_ASSERT(describe_cluster != nullptr);
     describe_cluster(client, options, KafkaQueueHandle(rd_kafka_queue_get_background(client)).get());
     rd_kafka_AdminOptions_destroy(options);

@@ -125,7 +125,8 @@ void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
 void KafkaShard::count_scanned(std::size_t bytes) {
   if (phase_ != Phase::scanning || chain_.is_resumed() || !chain_.next_offset()) return;
   if (request_.oldest_needed == Epoch{} || scanned_bytes_ >= shared_.options.scanned_bytes_max) return;
-  if ((scanned_bytes_ += bytes) < shared_.options.scanned_bytes_max) return;
+  scanned_bytes_ += bytes;
+  if (scanned_bytes_ < shared_.options.scanned_bytes_max) return;
   const Offset tail(shared_.topics.end_of(place_).value - bookmark_interval);
   if (tail.value <= chain_.next_offset()->value + bookmark_interval) return;
   seeks_bookmark_ = true;
