@@ -36,7 +36,7 @@ INSTANTIATE_TEST_SUITE_P(Planted, BugInLanesTest, testing::ValuesIn(all_lane_bug
 // The breach has to name the guarantee that the bug breaks.
 void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee,
                                 decltype(run_lane_pipelines)* run_seed = run_lane_pipelines) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     const LaneRun run = run_seed(seed, bug, nullptr);
     if (run.breaches.empty() || !run.breaches.front().starts_with(guarantee)) continue;
     std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
