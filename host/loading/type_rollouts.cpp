@@ -191,7 +191,8 @@ void TypeRollouts::drop_incompatible_fallback(Type& type) const {
 
 // Afterwards a type that is not open can only be opened with the current configuration.
 void TypeRollouts::give_to_sources(const std::string& name, Type& type) {
-  sources::LoadedType loaded{type.wanted};
+  // Sources wait for their module's other types to open, which an unused one never does.
+  sources::LoadedType loaded{is_needed(type) ? type.wanted : modules::Rollout{}};
   if (type.wanted.old_type && has_source(*config_, name)) {
     const Result<engine::TypePolicy> policy = options_.lanes->policy_of(*type.wanted.old_type);
     if (policy) loaded.policy = policy.value();

@@ -21,7 +21,7 @@ def module(version):
 
 
 class Alarms(HostCase):
-    def prepare(self, version="good", kind="count", partitions=1, policy=None, **node):
+    def prepare(self, version="good", kind="count", partitions=1, policy=None, unused=None, **node):
         self.name = self.id().rpartition(".test_")[2][:40]
         self.out, self.counts = f"{self.name}.out", collections.Counter()
         topics.create(self.bootstrap, {self.name: partitions, self.out: 1})
@@ -35,6 +35,9 @@ class Alarms(HostCase):
         tables["types.count"] = {"durability": "state", "partitioner": "murmur2"}
         tables["types.events"] = {"durability": "events", "partitioner": "murmur2"}
         tables[f"types.{kind}"].update(policy or {})
+        if unused:
+            tables["sources"] = [source for source in sources if source["type"] != unused]
+            del tables[f"types.{unused}"]
         tables["types.ledger"] = {"durability": "state", "shards": 1}
         tables["journal"] = {"lease": "100ms", "kafka_topic_prefix": self.name}
         tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
@@ -84,6 +87,13 @@ class Alarms(HostCase):
 
     def test_passivated_events_and_a_kill(self):
         self.check_passivated("events")
+
+    def test_a_source_does_not_wait_for_an_unused_type_of_its_module(self):
+        self.prepare(unused="events")
+        self.send([("a", 1)])
+        self.send_end()
+        self.host.start()
+        self.expect()
 
     def test_a_backfill_that_exceeds_the_row_memory(self):
         # The sparse key's partition runs far ahead, and its windows are evicted to the state store.
