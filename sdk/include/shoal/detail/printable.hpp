@@ -21,16 +21,18 @@ template <class Replacement>
 std::string replace_unprintable(std::string_view text, Replacement replacement) {
   std::string shown;
   shown.reserve(text.size());
-  while (!text.empty()) {
-    const std::size_t length = utf8_sequence_bytes(text);
-    const std::string_view bytes = text.substr(0, length == 0 ? 1 : length);
+  std::size_t copied = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] >= ' ' && text[at] <= '~') continue;
+    const std::size_t length = utf8_sequence_bytes(text.substr(at));
+    const std::string_view bytes = text.substr(at, length == 0 ? 1 : length);
     if (length == 0 || is_control(bytes)) {
-      shown += replacement(bytes);
-    } else {
-      shown += bytes;
+      shown.append(text, copied, at - copied) += replacement(bytes);
+      copied = at + bytes.size();
     }
-    text.remove_prefix(bytes.size());
+    at += bytes.size() - 1;
   }
+  shown.append(text, copied);
   return shown;
 }
 
