@@ -9,6 +9,7 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 shoal_library(shoal_engine PRECOMPILED lanes
   SOURCES
     context/beat.cpp
+    context/idle_shards.cpp
     context/lane_context.cpp
     context/shard_table.cpp
     context/type_rollout.cpp

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/engine/context/beat.hpp"
+#include "host/engine/context/idle_shards.hpp"
 #include "host/engine/inputs/kept_windows.hpp"
 #include "host/engine/inputs/lane_breakers.hpp"
 #include "host/engine/outputs/lane_checkpoints.hpp"
@@ -161,7 +162,9 @@ bool Lane::run_moves() {
 void Lane::tick() {
   ctx_.shared_state.turn_watch.beat();
   const auto now = ctx_.options.clock.now();
-  ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
+  const std::int64_t wall_ns = ctx_.options.clock.wall_ns();
+  ctx_.wall_clock_ahead_ns = wall_ns - ctx_.steady_ns();
+  wake_due_shards(ctx_, wall_ns / ns_per_ms);
   records_.tick();
   for (const auto& reader : sources_.readers()) {
     reader->set_beat(beat_of(ctx_, *ctx_.shards.find(reader->plan().type)));
@@ -202,6 +205,7 @@ void Lane::tick() {
   if (remote_ != nullptr) publish_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());
   tick_parts(TickStage::gauges);
   tick_parts(TickStage::after_gauges);
+  put_idle_shards_to_sleep(ctx_, wall_ns / ns_per_ms);
   if (now >= rotate_due_) {
     ctx_.counters.record_latency.rotate();
     rotate_due_ = now + latency_window;

@@ -106,6 +106,11 @@ struct LaneContext {
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
   bool leaves_kept_tells = false;     // the shutdown starts no more blocking turns for kept tells
   bool is_switching = false;          // entities are being moved to another module version
+  struct Ticks {
+    std::uint64_t count = 0;
+    std::uint64_t next_full = 0;  // the next tick for which all shards wake; 0 asks for that at once
+    bool is_full = true;          // no shard was asleep when the current tick began
+  } ticks;
   // The boards that the lanes of a host share.
   std::shared_ptr<WatermarkBoard> watermarks = std::make_shared<WatermarkBoard>();
   std::shared_ptr<FrontierBoard> frontiers = std::make_shared<FrontierBoard>();

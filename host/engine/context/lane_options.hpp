@@ -97,6 +97,8 @@ struct LaneOptions : OutputTable {
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
   // If set, this is the growth between two light checkpoints, however much of the shard is in memory.
   std::optional<std::size_t> light_checkpoint_bytes;
+  // If set, every so many ticks visit the sleeping shards too, however many shards the lane has.
+  std::optional<std::uint64_t> full_tick_interval;
   TurnLimit turn_limit;
   // The lane applies back-pressure when this much output waits for log commits.
   std::size_t held_bytes_max = 32 * 1024 * 1024;

@@ -51,7 +51,19 @@ bool opens_before_fallback(const TypePlan& plan) {
   return rollout && rollout->fallback && !rollout->fallback->is_ready();
 }
 
+void set_time(const Shard& shard, std::int64_t now_ns) {
+  shard.requests().window().set_time(now_ns / ns_per_ms);
+  if (shard.is_durable()) shard.journal()->asks().set_time(now_ns);
+}
+
 }  // namespace
+
+void LaneType::wake(ShardId shard) const {
+  if (wake_ms[shard.value] <= unused) return;
+  wake_ms[shard.value] = unused;
+  awake.insert(shard);
+  set_time(*shards[shard.value], ticked_ns);
+}
 
 LaneType& ShardTable::add_type(TypePlan plan) {
   plan.policy.active_max = active_max_of_shard(plan);
@@ -69,6 +81,7 @@ LaneType& ShardTable::add_type(TypePlan plan) {
   }
   plan.type.reset();
   type.shards.resize(plan.placement->shard_count());
+  type.wake_ms.resize(type.shards.size());
   type.plan = std::move(plan);
   type.memory->is_preparing = !is_prepared(type) || opens_before_fallback(type.plan);
   std::vector<std::uint64_t> stand_ins;
@@ -109,8 +122,11 @@ std::unique_ptr<Shard> ShardTable::make(TypeNumber type, ShardId shard, std::uni
 }
 
 Shard& ShardTable::insert(std::unique_ptr<Shard> shard) {
-  std::unique_ptr<Shard>& place = types_.find(shard->type_number())->shards[shard->id().value];
+  LaneType& type = *types_.find(shard->type_number());
+  std::unique_ptr<Shard>& place = type.shards[shard->id().value];
   SHOAL_ASSERT(place == nullptr);
+  type.wake_ms[shard->id().value] = LaneType::used;
+  type.awake.insert(shard->id());
   place = std::move(shard);
   if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
   return *place;
@@ -184,6 +200,7 @@ void ShardTable::remove(Shard& shard) {
   if (type.blocking != nullptr) type.blocking->forget(shard.id());
   unpark_all(type, shard.id());
   if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
+  type.awake.erase(shard.id());
   retire(std::move(type.shards[shard.id().value]));
 }
 
@@ -228,21 +245,20 @@ ShedCandidates ShardTable::shed(const ShedCommand& command) {
   return candidates;
 }
 
-void ShardTable::expire_requests(std::int64_t now_ns) const {
+void ShardTable::expire_requests(std::int64_t now_ns) {
   constexpr std::size_t expired_at_once = 8 * 1024;
-  for_each([now_ns](const Shard& shard) {
+  for (LaneType& type : types_.values()) type.ticked_ns = now_ns;
+  for_each_awake([now_ns](const Shard& shard) {
     if (!shard.is_open()) return;
-    RequestWindow& window = shard.requests().window();
-    window.set_time(now_ns / ns_per_ms);
-    window.expire(expired_at_once);
-    if (shard.is_durable()) shard.journal()->asks().set_time(now_ns);
+    set_time(shard, now_ns);
+    shard.requests().window().expire(expired_at_once);
   });
 }
 
 void ShardTable::expire_keys(std::int64_t unix_ms) const {
   for (const LaneType& type : types()) {
     if (type.plan.policy.durability == Durability::none) continue;
-    type.for_each_with_readers([unix_ms](Shard& shard) {
+    type.for_each_awake_with_readers([unix_ms](Shard& shard) {
       const bool is_readable = shard.states().is_store_open() || !shard.states().ledger().has_store();
       if (is_readable && (shard.is_open() || shard.journal()->is_reading_ahead()))
         shard.journal()->tables().keys.expire(unix_ms);
@@ -253,7 +269,7 @@ void ShardTable::expire_keys(std::int64_t unix_ms) const {
 void ShardTable::publish_loads() const {
   for (const LaneType& type : types()) {
     if (type.plan.loads == nullptr) continue;
-    type.for_each_shard([&loads = *type.plan.loads](Shard& shard) {
+    type.for_each_awake([&loads = *type.plan.loads](Shard& shard) {
       ShardLoad& load = loads[shard.id().value];
       count(load.work_ns, shard.work().take_ns());
       load.entities.store(shard.entity_count(), std::memory_order_relaxed);
@@ -266,7 +282,7 @@ void ShardTable::publish_loads() const {
 
 Shard* ShardTable::find(const journal::LogShard& shard) const {
   const auto found = by_log_.find(shard);
-  return found == by_log_.end() ? nullptr : found->second.shard;
+  return found == by_log_.end() ? nullptr : use(*found->second.shard);
 }
 
 }  // namespace shoal::engine

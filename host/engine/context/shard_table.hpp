@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -46,21 +47,37 @@ struct LaneType {
     return {memory->generations.shared_known(), plan.placement, plan.policy.durability != Durability::none,
             true};
   }
-  // Returns null if the shard is not on this lane.
+  // Returns null if the shard is not on this lane. Otherwise the shard counts as used, and so is awake.
   Shard* find(ShardId shard) const {
-    return shard.value < shards.size() ? shards[shard.value].get() : nullptr;
+    if (shard.value >= shards.size() || shards[shard.value] == nullptr) return nullptr;
+    if (wake_ms[shard.value] > unused) [[unlikely]]
+      wake(shard);
+    wake_ms[shard.value] = used;
+    return shards[shard.value].get();
   }
-  // Calls `visit(Shard&)` for each of the type's shards on this lane.
+  // Does nothing unless the shard is asleep.
+  void wake(ShardId shard) const;
+  // Calls `visit(Shard&)` for each of the type's shards on this lane, and uses them like `find`.
   template <class Visit>
   void for_each_shard(Visit&& visit) const {
-    for (const auto& shard : shards) {
-      if (shard != nullptr) visit(*shard);
+    for (ShardId id{0}; id.value < shards.size(); ++id.value) {
+      if (Shard* shard = find(id)) visit(*shard);
     }
   }
   // Calls `visit(Shard&)` for those shards, and for the ones that the lane reads ahead.
   template <class Visit>
   void for_each_with_readers(Visit&& visit) const {
     for_each_shard(visit);
+    for (const auto& [shard, reader] : readers) visit(*reader);
+  }
+  // These two functions are for periodic work. They skip the shards that are asleep, and use none.
+  template <class Visit>
+  void for_each_awake(Visit&& visit) const {
+    for (const ShardId id : awake) visit(*shards[id.value]);
+  }
+  template <class Visit>
+  void for_each_awake_with_readers(Visit&& visit) const {
+    for_each_awake(visit);
     for (const auto& [shard, reader] : readers) visit(*reader);
   }
 
@@ -71,6 +88,12 @@ struct LaneType {
   // The shards, indexed by shard number. An entry is null if that shard is not on this lane.
   std::vector<std::unique_ptr<Shard>> shards;
   std::map<ShardId, std::unique_ptr<Shard>> readers;  // see ReadAheads
+  // When each sleeping shard wakes, in Unix time. For the others, whether they were used since the last tick.
+  static constexpr std::int64_t used = -1;
+  static constexpr std::int64_t unused = 0;
+  mutable std::vector<std::int64_t> wake_ms;
+  mutable std::set<ShardId> awake;
+  std::int64_t ticked_ns = 0;  // the time that the last tick has passed to the shards that were awake
 };
 
 class ShardTable {
@@ -134,7 +157,7 @@ class ShardTable {
   ShedCandidates shed(const ShedCommand& command);
   // Passes the current time to each open shard's request deduplication and open asks, and frees some stored
   // request outcomes that have expired.
-  void expire_requests(std::int64_t now_ns) const;
+  void expire_requests(std::int64_t now_ns);
   // Deletes some of the expired StoredKeys, also those of shards that are read ahead.
   void expire_keys(std::int64_t unix_ms) const;
   // Publishes each shard's load to other threads, if load is measured.
@@ -153,12 +176,24 @@ class ShardTable {
     SHOAL_ASSERT(shard != nullptr);
     return *shard;
   }
-  Shard& at(const journal::LogShard& shard) const { return *by_log_.at(shard).shard; }
+  Shard& at(const journal::LogShard& shard) const { return *use(*by_log_.at(shard).shard); }
+  // Whoever has kept a pointer to a shard calls this before it gives the shard work. See LaneType::find.
+  Shard* use(const Shard& shard) const { return find(shard.type_number(), shard.id()); }
 
   const std::vector<LaneType>& types() const { return types_.values(); }
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const LaneType& type : types()) type.for_each_shard(visit);
+  }
+  template <class Visit>
+  void for_each_awake_durable(Visit&& visit) const {
+    for (const LaneType& type : types()) {
+      if (type.plan.policy.durability != Durability::none) type.for_each_awake(visit);
+    }
+  }
+  template <class Visit>
+  void for_each_awake(Visit&& visit) const {
+    for (const LaneType& type : types()) type.for_each_awake(visit);
   }
   ByLog& durable() { return by_log_; }
   // Requires: the shard is durable.

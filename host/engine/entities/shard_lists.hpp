@@ -36,6 +36,7 @@ class ShardLists {
  public:
   void add(ShardList list, Shard& shard) { (*this)[list].push_back(&shard); }
   std::vector<Shard*>& operator[](ShardList list) { return lists_[static_cast<std::size_t>(list)]; }
+  const auto& all() const { return lists_; }
   // Empties the list, and returns its shards.
   std::vector<Shard*> take(ShardList list) { return std::exchange((*this)[list], {}); }
   // Removes the shard from every list.

@@ -63,6 +63,8 @@ class IdleSweep {
     owed_ -= std::uint64_t{count} * timeout_ticks_;
     return count;
   }
+  // For how long the sweep may pause, which delays an entity by as much.
+  std::uint32_t pause_ticks_max() const { return owed_ >= timeout_ticks_ ? 0 : timeout_ticks_ / 16; }
 
  private:
   static constexpr std::uint32_t absent_stamp = 0;  // which `extend_to` gives to new elements

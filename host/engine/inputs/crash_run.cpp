@@ -67,8 +67,9 @@ void CrashRun::tick() {
     const Generations& generations = type.memory->generations;
     const bool has_changed =
         std::exchange(attempts_[type.name->number], generations.attempt()) != generations.attempt();
-    type.for_each_shard([&](Shard& shard) {
-      if (has_changed || generations.are_two()) shard.follow_crashes();
+    if (has_changed || generations.are_two())
+      type.for_each_shard([](Shard& shard) { shard.follow_crashes(); });
+    type.for_each_awake([&](Shard& shard) {
       if (!has_open_log(shard)) return;
       shard.recover_unparked();
       if (trace_of(shard).expire(ctx_.turn.steady_now_ns())) append_note(shard);
@@ -81,7 +82,7 @@ void CrashRun::tick() {
 
 void CrashRun::publish_parked(const LaneType& type) const {
   std::uint64_t parked = 0;
-  type.for_each_shard([&parked](const Shard& shard) { parked += shard.guard().parked().size(); });
+  type.for_each_awake([&parked](const Shard& shard) { parked += shard.guard().parked().size(); });
   if (const auto& configured = type.plan.policy.parked) {
     for (const std::string& id : *configured) {
       const Shard* shard = type.find(type.plan.placement->home(to_bytes(id)));

@@ -21,22 +21,25 @@ constexpr std::uint64_t ticks_a_second = 10;
 bool DueTurns::run_reminders() {
   // Reading due reminders from the store would refill the memory whose eviction their turns wait for.
   ctx_.shared_state.are_reminders_due = ctx_.shared_state.are_rows_full;
-  const auto& shards = ctx_.shards.durable();
-  if (shards.empty() || ctx_.is_draining() || ctx_.shared_state.are_rows_full) return false;
+  if (ctx_.shards.durable().empty() || ctx_.is_draining() || ctx_.shared_state.are_rows_full) return false;
   const Outflow::Turns turns(outflow_);
   ctx_.slice.begin();
   const std::int64_t now_ms = ctx_.turn.abi()->now_ns / ns_per_ms;
   std::size_t ran = 0;
-  auto next = shards.find(last_reminded_);
-  if (next != shards.end()) ++next;
-  for (std::size_t left = shards.size(); left > 0; --left, ++next) {
+  std::size_t first = 0;
+  reminded_.clear();
+  ctx_.shards.for_each_awake_durable([&](Shard& shard) {
+    reminded_.push_back(&shard);
+    if (shard.journal()->log_shard() == last_reminded_) first = reminded_.size();
+  });
+  for (std::size_t i = 0; i < reminded_.size(); ++i) {
     if (ctx_.slice.is_over()) {
       ctx_.shared_state.are_reminders_due = true;
       break;
     }
-    if (next == shards.end()) next = shards.begin();
-    const std::size_t of_shard = run_reminders(*next->second.shard, now_ms);
-    if (of_shard > 0) last_reminded_ = next->first;
+    Shard& shard = *reminded_[(first + i) % reminded_.size()];
+    const std::size_t of_shard = run_reminders(shard, now_ms);
+    if (of_shard > 0) last_reminded_ = ctx_.shards.use(shard)->journal()->log_shard();
     ran += of_shard;
   }
   return ran > 0;
@@ -113,7 +116,7 @@ void DueTurns::start_worker(Shard& shard, std::string_view id) {
 void DueTurns::passivate_idle() {
   const Outflow::Turns turns(outflow_);
   for (const LaneType& type : ctx_.shards.types()) {
-    type.for_each_with_readers([this](Shard& shard) {
+    type.for_each_awake_with_readers([this](Shard& shard) {
       shard.passivation().passivate_idle(ctx_.turn, [&] { return outflow_.may_passivate(shard); });
       if (!shard.is_durable()) return;
       shard.journal()->rows().free_erased(erased_rows_freed_a_tick);
@@ -142,7 +145,7 @@ void DueTurns::publish_workers(const LaneType& type) const {
 // An operator ends the warning by giving up the order of timestamps.
 void DueTurns::publish_reordered(const LaneType& type) {
   std::uint64_t reordered = 0;
-  type.for_each_shard([&](const Shard& shard) {
+  type.for_each_awake([&](const Shard& shard) {
     if (!shard.is_open()) return;
     Annotations& annotations = shard.journal()->annotations();
     if (!type.plan.policy.joins_by_timestamp) annotations.set({Annotations::Kind::reordered, {}, 0});
@@ -155,20 +158,22 @@ void DueTurns::show() const {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters != nullptr && type.plan.policy.has_workers) publish_workers(type);
     if (type.plan.counters != nullptr) publish_waiting_entities(type);
-    if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none) continue;
+    if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none ||
+        !ctx_.ticks.is_full)
+      continue;
     publish_reordered(type);
     std::uint64_t reminders = 0;
     std::uint64_t rows = 0;
     std::uint64_t row_bytes = 0;
     std::uint64_t remembered = 0;
     std::uint64_t to_start = 0;
-    type.for_each_shard([&](const Shard& shard) {
+    type.for_each_awake([&](const Shard& shard) {
       reminders += shard.journal()->reminders().size();
       rows += shard.journal()->rows().size();
       remembered += shard.journal()->remembered().size();
       to_start += shard.journal()->remembered().waiting();
     });
-    type.for_each_with_readers([&](const Shard& shard) {
+    type.for_each_awake_with_readers([&](const Shard& shard) {
       row_bytes += shard.journal()->rows().bytes() + shard.journal()->reminders().bytes();
     });
     type.plan.counters->rows.store(rows, std::memory_order_relaxed);

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "host/engine/outputs/outflow.hpp"
 
@@ -46,6 +47,7 @@ class DueTurns {
   LaneContext& ctx_;
   Outflow& outflow_;
   journal::LogShard last_reminded_{};  // the next slice begins after this shard
+  std::vector<Shard*> reminded_;       // a buffer of `run_reminders`
   std::uint32_t worker_holds_ = 0;
   std::map<TypeNumber, std::uint64_t>
       start_credits_;  // this lane's remaining start budget for each type, in fractions of a start

@@ -104,8 +104,7 @@ void ForwardRun::tick() {
   const bool repeats = now_ns >= notices_due_ns_;
   if (repeats) notices_due_ns_ = now_ns + gate_notice_interval_ns;
   std::string stall;
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    Shard& shard = *durable.shard;
+  ctx_.shards.for_each_awake_durable([&](Shard& shard) {
     shard.tells().forwards().free_idle();
     for (auto& [sender, queue] : shard.tells().forwards().all()) {
       const bool is_stuck = !std::exchange(queue.has_moved, false) && queue.wait == ForwardWait::gated;
@@ -120,7 +119,7 @@ void ForwardRun::tick() {
       }
     }
     if (shard.is_open() && !ctx_.is_draining() && !shard.flags().is_leaving) note_waits(shard, repeats);
-  }
+  });
   ctx_.counters.awaited_partition.show(std::move(stall));
 }
 

@@ -38,7 +38,7 @@ void tick_breakers(const LaneContext& ctx) {
   for (const LaneType& type : ctx.shards.types()) {
     if (type.plan.policy.breaker.rejections_max == 0) continue;
     std::vector<std::uint32_t> tripped;
-    type.for_each_shard([&](Shard& shard) {
+    type.for_each_awake([&](Shard& shard) {
       shard.breaker().tick(now_ms);
       if (shard.breaker().is_tripped(now_ms)) tripped.push_back(shard.id().value);
       if (shard.may<Work::consumed_record>()) shard.release_breaker_held();

@@ -262,6 +262,7 @@ void LaneSources::begin(const FoundStart& found) {
 }
 
 void LaneSources::align(SourceReader& reader, LanePartition& partition) {
+  ctx_.shards.use(partition.shard());
   partition.forget_time();
   if (!partition.shard().recovery().misplaced().empty())
     return reader.fail(partition, partition.shard().recovery().misplaced());

@@ -53,6 +53,7 @@ bool RecordRun::run() {
   if (!running_ && !take_batch()) return false;
   SourceReader& reader = *running_->reader;
   LanePartition& partition = *running_->partition;
+  ctx_.shards.use(partition.shard());
   ctx_.begin_slice(ctx_.steady_ns());
   while (run_batch() && outflow_.capacity().for_record() && nobody_waits() && !ctx_.slice.is_over()) {
     if (!outflow_.messages().admit_records() || !take_more(reader, partition)) break;

@@ -241,7 +241,7 @@ void ReliableTells::send_again() {
   const Outflow::Turns turns(outflow_);
   std::size_t pending = 0;
   std::string stall;
-  ctx_.shards.for_each([&](Shard& shard) {
+  ctx_.shards.for_each_awake([&](Shard& shard) {
     if (!shard.may<Work::upkeep>()) return;
     ShardTells& tells = shard.tells();
     pending += tells.windows().size();

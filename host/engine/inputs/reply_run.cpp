@@ -228,10 +228,9 @@ void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& re
 void ReplyRun::tick() {
   const Outflow::Turns turns(outflow_);
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    if (durable.shard->may<Work::upkeep>() && durable.shard->journal()->may_reply(now_ns))
-      recover(*durable.shard);
-  }
+  ctx_.shards.for_each_awake_durable([&](Shard& shard) {
+    if (shard.may<Work::upkeep>() && shard.journal()->may_reply(now_ns)) recover(shard);
+  });
   std::ranges::sort(scheduled_, {}, &Scheduled::number);
   std::erase_if(scheduled_, [&](const Scheduled& one) { return one.due_ns <= now_ns && resend(one); });
   retrying_.tick();

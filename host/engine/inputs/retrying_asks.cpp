@@ -140,10 +140,10 @@ void RetryingAsks::tick() {
     send(address);
   }
   std::size_t bytes = 0;
-  for (const auto& [key, durable] : ctx_.shards.durable())
-    bytes += durable.shard->journal()->asks().retrying_bytes();
-  for (const auto& [key, durable] : ctx_.shards.durable())
-    durable.shard->journal()->asks().set_lane_retrying_bytes(bytes);
+  ctx_.shards.for_each_awake_durable(
+      [&bytes](const Shard& shard) { bytes += shard.journal()->asks().retrying_bytes(); });
+  ctx_.shards.for_each_awake_durable(
+      [bytes](const Shard& shard) { shard.journal()->asks().set_lane_retrying_bytes(bytes); });
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters != nullptr && type.plan.policy.durability != Durability::none) show(type);
   }
@@ -153,7 +153,7 @@ void RetryingAsks::show(const LaneType& type) const {
   std::uint64_t open = 0;
   std::uint64_t blocked = 0;
   const OpenAsks::Retrying* oldest = nullptr;
-  type.for_each_shard([&](const Shard& shard) {
+  type.for_each_awake([&](const Shard& shard) {
     const auto& asks = shard.journal()->asks().retrying();
     open += asks.size();
     if (shard.journal()->asks().is_blocked()) ++blocked;

@@ -49,7 +49,7 @@ void publish_waiting_entities(const LaneType& type) {
   AffectedSum retrying;
   AffectedSum unreadable;
   std::uint64_t full = 0;
-  type.for_each_shard([&](const Shard& shard) {
+  type.for_each_awake([&](const Shard& shard) {
     if (const auto& errors = shard.retrying().errors; !errors.empty())
       retrying.add(errors.size(), errors.begin()->first, errors.begin()->second);
     add_unreadable(shard, unreadable);

@@ -183,8 +183,9 @@ bool DurableBatches::is_above(std::size_t divisor) const {
 
 std::int64_t DurableBatches::delay_ns(std::int64_t at_ns) const {
   std::int64_t oldest_ns = at_ns;
-  for (const auto& [key, durable] : ctx_.shards.durable())
-    oldest_ns = std::min(oldest_ns, durable.shard->journal()->log_ownership().in_flight_since_ns());
+  ctx_.shards.for_each_awake_durable([&oldest_ns](const Shard& shard) {
+    oldest_ns = std::min(oldest_ns, shard.journal()->log_ownership().in_flight_since_ns());
+  });
   return at_ns - oldest_ns;
 }
 

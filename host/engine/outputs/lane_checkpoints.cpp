@@ -31,7 +31,9 @@ void want_checkpoint(LaneContext& ctx) {
         retention.add(ctx.log->retained_bytes(key), shard->journal()->checkpoint().bytes()))
       next = shard;
   }
-  if (retention.wants_checkpoint()) next->journal()->checkpoint().request();
+  if (!retention.wants_checkpoint()) return;
+  next->journal()->checkpoint().request();
+  ctx.ticks.next_full = 0;
 }
 
 // Rows are cheap to write and may be many, so a shard that has them uses its whole share of the tick. A scan
@@ -52,35 +54,38 @@ void write_checkpoint(LaneContext& ctx, Shard& shard, std::size_t share) {
 }  // namespace
 
 void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
-  if (ctx.log == nullptr || !ctx.log->has_capacity() || backlog.is_full()) return;
-  want_checkpoint(ctx);
-  const auto busy =
-      std::count_if(ctx.shards.durable().begin(), ctx.shards.durable().end(), [](const auto& entry) {
-        const ShardJournal& journal = *entry.second.shard->journal();
-        return journal.checkpoint().is_under_way() || journal.checkpoint().is_due();
-      });
-  const std::size_t share = lane_bytes_a_tick / std::max(static_cast<std::size_t>(busy), std::size_t{1});
+  if (ctx.log == nullptr) return;
+  if (!ctx.log->has_capacity() || backlog.is_full()) {
+    ctx.ticks.next_full = 0;  // no shard may fall asleep without this work
+    return;
+  }
+  if (ctx.ticks.is_full) want_checkpoint(ctx);
+  std::size_t busy = 0;
+  ctx.shards.for_each_awake_durable([&busy](const Shard& shard) {
+    if (shard.journal()->checkpoint().is_under_way() || shard.journal()->checkpoint().is_due()) ++busy;
+  });
+  const std::size_t share = lane_bytes_a_tick / std::max(busy, std::size_t{1});
   const std::int64_t now_ns = ctx.steady_ns();
   std::uint64_t growing = 0;
   std::string blocked;
   std::uint64_t damaged = 0;
   std::uint64_t fenced = 0;
   ctx.shared_state.lists[ShardList::checkpointing].clear();
-  for (const auto& [key, durable] : ctx.shards.durable()) {
-    Shard* shard = durable.shard;
-    if (durable.is_damaged) ++damaged;
-    if (!durable.is_damaged && shard->journal()->is_given_up()) ++fenced;
-    if (!shard->is_open()) continue;
-    shard->journal()->append_unlogged(now_ns);
-    if (shard->free_erased()) ctx.release_memory_at_ns = now_ns + release_memory_delay_ns;
-    if (!shard->rollout().writes_checkpoint()) write_checkpoint(ctx, *shard, share);
-    if (shard->journal()->checkpoint().is_under_way())
-      ctx.shared_state.lists.add(ShardList::checkpointing, *shard);
-    if (shard->unrecovered().needs_whole_log() && ++growing == 1) {
+  ctx.shards.for_each_awake_durable([&](Shard& shard) {
+    const bool is_damaged = ctx.shards.durable(shard).is_damaged;
+    if (is_damaged) ++damaged;
+    if (!is_damaged && shard.journal()->is_given_up()) ++fenced;
+    if (!shard.is_open()) return;
+    shard.journal()->append_unlogged(now_ns);
+    if (shard.free_erased()) ctx.release_memory_at_ns = now_ns + release_memory_delay_ns;
+    if (!shard.rollout().writes_checkpoint()) write_checkpoint(ctx, shard, share);
+    if (shard.journal()->checkpoint().is_under_way())
+      ctx.shared_state.lists.add(ShardList::checkpointing, shard);
+    if (shard.unrecovered().needs_whole_log() && ++growing == 1) {
       blocked = fmt::format("type {} shard {}: the state of entity {} cannot be read or saved",
-                            shard->type().name, shard->id().value, shard->unrecovered().checkpoint_blocker());
+                            shard.type().name, shard.id().value, shard.unrecovered().checkpoint_blocker());
     }
-  }
+  });
   ctx.counters.blocked_checkpoint.show(std::move(blocked));
   ctx.counters.shards_damaged.store(damaged, std::memory_order_relaxed);
   ctx.counters.shards_fenced.store(fenced, std::memory_order_relaxed);
@@ -104,10 +109,9 @@ void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
 }
 
 void submit_appended(LaneContext& ctx, CommitWait wait) {
-  for (const auto& [key, durable] : ctx.shards.durable()) {
-    ShardJournal& journal = *durable.shard->journal();
-    if (journal.has_unsubmitted()) ctx.pacer.add(journal, wait);
-  }
+  ctx.shards.for_each_awake_durable([&](const Shard& shard) {
+    if (shard.journal()->has_unsubmitted()) ctx.pacer.add(*shard.journal(), wait);
+  });
   ctx.pacer.submit_due();
 }
 

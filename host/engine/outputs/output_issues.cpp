@@ -38,16 +38,15 @@ std::string describe_refused(const LaneContext& ctx, const Shard& shard) {
 std::string describe_stuck_shards(LaneContext& ctx) {
   std::string text;
   std::size_t others = 0;
-  for (const auto& [key, durable] : ctx.shards.durable()) {
-    const Shard& shard = *durable.shard;
+  ctx.shards.for_each_awake_durable([&](const Shard& shard) {
     const bool is_stalled = !shard.journal()->transactions().stall().empty();
-    if (!shard.is_open() || (!is_stalled && shard.journal()->emits().refused().stuck() == nullptr)) continue;
+    if (!shard.is_open() || (!is_stalled && shard.journal()->emits().refused().stuck() == nullptr)) return;
     if (text.empty()) {
       text = is_stalled ? describe_stall(shard) : describe_refused(ctx, shard);
     } else {
       ++others;
     }
-  }
+  });
   if (others > 0) text += fmt::format("; {} more shards of the lane are affected", others);
   return text;
 }

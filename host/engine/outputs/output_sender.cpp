@@ -189,17 +189,18 @@ void OutputSender::retry_refused() {
 // Retries the rejected emits of durable shards. While an operator skips, other retries would share batches
 // with that shard's, and make valid emits fail.
 void OutputSender::retry_logged() const {
-  const bool is_any_hurried = std::ranges::any_of(ctx_.shards.durable(), [](const auto& entry) {
-    const RefusedEmits& refused = entry.second.shard->journal()->emits().refused();
-    return refused.is_hurried() && !refused.all().empty();
+  bool is_any_hurried = false;
+  ctx_.shards.for_each_awake_durable([&](const Shard& shard) {
+    const RefusedEmits& refused = shard.journal()->emits().refused();
+    is_any_hurried = is_any_hurried || (refused.is_hurried() && !refused.all().empty());
   });
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    ShardJournal& journal = *durable.shard->journal();
+  ctx_.shards.for_each_awake_durable([&](const Shard& shard) {
+    ShardJournal& journal = *shard.journal();
     const RefusedEmits& refused = journal.emits().refused();
-    if (!durable.shard->is_open() || !journal.transactions().stall().empty()) continue;
+    if (!shard.is_open() || !journal.transactions().stall().empty()) return;
     if (!refused.all().empty() && refused.is_hurried() == is_any_hurried)
       journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
-  }
+  });
 }
 
 }  // namespace shoal::engine

@@ -21,6 +21,7 @@ void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag) {
   const Ticket ticket = ledger.ticket_of(ticket_of(tag), ticket_bits);
   if (ShardJournal* journal = origin.partition->shard().journal()) [[unlikely]] {
     if (!journal->is_open()) return;
+    ctx.shards.use(origin.partition->shard());
     journal->dead_letters().oversized_acknowledged(tag);
     ctx.held.add_part(*journal, journal->ownership(), ctx.held.open().outputs.mark());
     return journal->hold_record(origin.partition->origin(), ticket);

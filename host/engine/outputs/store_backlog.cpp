@@ -30,9 +30,9 @@ void StoreBacklog::write() {
   if (!ctx_.shared_state.is_store_stuck &&
       ctx_.shared_state.store_backlog < ctx_.options.store_backlog_bytes_max)
     bytes_max_ = ctx_.options.store_backlog_bytes_max;
-  for (const auto& [key, durable] : ctx_.shards.durable()) {
-    if (!postpones(*durable.shard)) durable.shard->write_states();
-  }
+  ctx_.shards.for_each_awake_durable([this](Shard& shard) {
+    if (!postpones(shard)) shard.write_states();
+  });
   release_chunks();
 }
 

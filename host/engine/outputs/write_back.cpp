@@ -17,7 +17,7 @@ template <class Visit>
 void WriteBack::for_each_shard(const Visit& visit) const {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.policy.durability == Durability::none) continue;
-    type.for_each_with_readers([&](Shard& shard) {
+    type.for_each_awake_with_readers([&](Shard& shard) {
       if (shard.states().is_store_open()) visit(shard);
     });
   }
@@ -28,23 +28,21 @@ void WriteBack::tick() {
   for (const LaneType& type : ctx_.shards.types()) {
     if (budget_ == nullptr) budget_ = type.plan.policy.row_budget;
   }
-  std::size_t id_bytes = 0;
-  Shard* largest = nullptr;
-  for_each_shard([&](Shard& shard) {
-    const std::size_t own = shard.states().ledger().id_bytes();
-    id_bytes += own;
-    if (largest == nullptr || own > largest->states().ledger().id_bytes()) largest = &shard;
-  });
+  if (ctx_.ticks.is_full) measure();
   if (!ctx_.is_draining()) begin_light_checkpoints();
-  if (largest != nullptr && id_bytes > ctx_.options.stored_id_bytes_max) largest->states().forget_ids();
   is_under_way_ = true;
   step();
 }
 
-void WriteBack::begin_light_checkpoints() {
+void WriteBack::measure() {
+  std::size_t id_bytes = 0;
+  Shard* largest = nullptr;
   std::uint64_t lane_interval = 0;
   bool has_large_shard = false;
   for_each_shard([&](Shard& shard) {
+    const std::size_t own = shard.states().ledger().id_bytes();
+    id_bytes += own;
+    if (largest == nullptr || own > largest->states().ledger().id_bytes()) largest = &shard;
     if (!shard.is_open()) return;
     // The checkpoints' own records count as growth, and must not make the next ones due.
     lane_interval += 2 * std::max<std::uint64_t>({shard.memory_bytes(), ctx_.options.checkpoint_bytes / 4,
@@ -52,12 +50,19 @@ void WriteBack::begin_light_checkpoints() {
     has_large_shard = has_large_shard || (shard.journal()->checkpoint().is_large() &&
                                           shard.light_checkpoint().is_mostly_stored());
   });
+  shared_interval_bytes_ = has_large_shard ? 2 * lane_interval : 0;
+  if (largest == nullptr || id_bytes <= ctx_.options.stored_id_bytes_max) return;
+  largest->states().forget_ids();
+  ctx_.ticks.next_full = 0;
+}
+
+void WriteBack::begin_light_checkpoints() {
   for_each_shard([&](Shard& shard) {
     if (!shard.is_open() || !ctx_.log->has_capacity()) return;
-    LightCheckpoint::Tick tick{shard.memory_bytes(), ctx_.options.light_checkpoint_bytes};
+    LightCheckpoint::Tick tick{ctx_.ticks.count, shard.memory_bytes(), ctx_.options.light_checkpoint_bytes};
     const std::uint64_t retained =
-        has_large_shard ? ctx_.log->retained_bytes(shard.journal()->log_shard()) : 0;
-    if (retained > 0) tick.shared_log = {retained, 2 * lane_interval};
+        shared_interval_bytes_ > 0 ? ctx_.log->retained_bytes(shard.journal()->log_shard()) : 0;
+    if (retained > 0) tick.shared_log = {retained, shared_interval_bytes_};
     shard.light_checkpoint().tick(tick);
   });
 }
@@ -69,6 +74,8 @@ bool WriteBack::step() {
   bool has_worked = false;
   std::size_t row_bytes = 0;
   is_under_way_ = false;
+  // Idle shards have rows to evict too.
+  if (share > 0 || (budget_ != nullptr && budget_->is_full())) ctx_.shards.for_each([](const Shard&) {});
   for_each_shard([&](Shard& shard) {
     ShardJournal& journal = *shard.journal();
     if (share > 0) journal.rows().free_erased(erased_rows_freed_for_memory);

@@ -5,6 +5,7 @@
 //
 // One lane owns and uses the object. Neither function may be called during a batch of messages.
 
+#include <cstdint>
 #include <memory>
 
 #include "host/engine/context/lane_context.hpp"
@@ -23,6 +24,7 @@ class WriteBack {
  private:
   template <class Visit>
   void for_each_shard(const Visit& visit) const;
+  void measure();
   void begin_light_checkpoints();
   bool step();
 
@@ -30,6 +32,8 @@ class WriteBack {
   StoreBacklog& backlog_;
   std::shared_ptr<const RowBudget> budget_;  // null for no limit
   bool is_under_way_ = false;
+  // See LightCheckpoint::SharedLog. As of the last full tick; 0 if no shard needs it.
+  std::uint64_t shared_interval_bytes_ = 0;
 };
 
 }  // namespace shoal::engine

@@ -163,6 +163,12 @@ std::optional<Reminders::Due> Reminders::due(std::int64_t now_ms) {
   return due_in(*alarms_.first()->row);
 }
 
+std::int64_t Reminders::idle_until_ms() const {
+  if (rows_.has_erased() || has_due_alarm()) return 0;
+  const Attempt* first = attempts_.first();
+  return std::min(clock_.earliest().time_ms, first == nullptr ? INT64_MAX : first->at_ms);
+}
+
 std::optional<Reminders::Alarm> Reminders::earliest_alarm() const {
   const Attempt* first = alarms_.first();
   const Attempt* delayed = delayed_alarms_.first();

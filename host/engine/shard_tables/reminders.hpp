@@ -92,6 +92,8 @@ class Reminders final : private RowIndex {
   std::optional<Due> due(std::int64_t now_ms);
   // Whether the store may have reminders that are due.
   bool has_due_in_store(std::int64_t now_ms) const { return clock_.is_before(end_of(now_ms)); }
+  // A time before which neither `due` nor `free_erased` has anything to do, unless the watermark advances.
+  std::int64_t idle_until_ms() const;
   // Delays a reminder whose handler has failed, with a back-off that doubles. Does nothing if the reminder no
   // longer exists.
   void pause(const Due& due, std::int64_t now_ms);

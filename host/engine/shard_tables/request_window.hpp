@@ -133,6 +133,9 @@ class RequestWindow {
 
   // Frees up to `entries_max` expired entries.
   void expire(std::size_t entries_max);
+  std::int64_t ms_to_expiry() const {
+    return expiries_.empty() ? INT64_MAX : expiries_.begin()->first - now_ms_;
+  }
   // Frees some of the entries. Returns true when none is left.
   bool drop_some();
   void clear();

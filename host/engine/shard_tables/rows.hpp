@@ -93,6 +93,8 @@ class Rows {
   // it is full, so the owner has to take it regularly.
   void note_emptied(std::string_view entity);
   std::vector<std::string> take_emptied() { return std::exchange(emptied_, {}); }
+  // Whether `free_erased`, `sweep` or `take_emptied` has anything to do.
+  bool has_work() const { return has_erased() || sweep_ || has_passed(earliest_) || !emptied_.empty(); }
 
   // The number of rows, in memory or not. It includes erased and expired rows that are not freed or deleted
   // yet.

@@ -63,6 +63,8 @@ class StoredKeys {
   // Deletes some of the keys and replies that have expired. If it is called at each tick, it keeps up with
   // the requests.
   void expire(std::int64_t now_ms);
+  // A time before which `expire` has nothing to do. Without a store, a lack of memory shortens the retention.
+  std::int64_t idle_until_ms() const { return window_.has_store || size() == 0 ? table_.idle_until_ms() : 0; }
 
   // --- These functions are like those of Reminders. Keys, replies and tokens each count as a row.
   std::size_t size() const { return table_.size(); }

@@ -80,6 +80,7 @@ void ClosingShards::free_removed() {
 // Runs the shard's current step, or a part of it. Returns true when the step is complete.
 bool ClosingShards::do_step(Closing& closing) {
   Shard& shard = *closing.shard;
+  ctx_.shards.use(shard);
   const Clock::time_point now = ctx_.options.clock.now();
   const bool is_late = now >= closing.until;
   switch (closing.step) {

@@ -37,8 +37,9 @@ bool LightCheckpoint::is_due(const Tick& tick) {
   ShardJournal& journal = *needs_.context.journal;
   const Checkpoint& full = journal.checkpoint();
   const std::size_t log_bytes = journal.log().total_bytes();
-  const bool is_idle = ++ticks_ % idle_log_ticks == 0 &&
-                       log_bytes - std::exchange(earlier_log_bytes_, log_bytes) < idle_log_bytes_max;
+  const bool tests = tick.number >= tested_tick_ + idle_log_ticks;
+  if (tests) tested_tick_ = tick.number;
+  const bool is_idle = tests && log_bytes - std::exchange(earlier_log_bytes_, log_bytes) < idle_log_bytes_max;
   const bool is_wanted = tick.shared_log || tick.fixed_interval || is_mostly_stored();
   if (!is_wanted || journal.committed() < full.last_begin().value) return false;
   if (const auto& shared = tick.shared_log) {

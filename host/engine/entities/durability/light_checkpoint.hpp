@@ -38,6 +38,7 @@ class LightCheckpoint {
     std::uint64_t interval_bytes = 0;
   };
   struct Tick {
+    std::uint64_t number = 0;                     // among the lane's ticks, some of which a shard skips
     std::uint64_t memory_bytes = 0;               // of the shard
     std::optional<std::size_t> fixed_interval{};  // LaneOptions::light_checkpoint_bytes
     std::optional<SharedLog> shared_log{};
@@ -73,9 +74,9 @@ class LightCheckpoint {
 
   Needs needs_;
   std::optional<Pass> pass_;
-  std::uint32_t ticks_ = 0;
+  std::uint64_t tested_tick_ = 0;  // the last test for idleness
   std::size_t last_bytes_ = 0;
-  std::size_t earlier_log_bytes_ = 0;  // at the last test for idleness
+  std::size_t earlier_log_bytes_ = 0;  // at that test
   std::uint64_t retained_bytes_ = 0;   // of the shared log, when the last light checkpoint began
   // The following members belong to a read-ahead.
   std::optional<journal::ResumePoint> begun_;

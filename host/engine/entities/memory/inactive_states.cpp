@@ -180,6 +180,11 @@ bool InactiveStates::has_rows_to_write() const {
          std::ranges::any_of(context_.journal->tables().write_backs(), &RowWriteBack::has_work);
 }
 
+bool InactiveStates::has_writes() const {
+  return is_store_open() && (!stored_.given_out(stored_.puts()) || appended_checkpoint_ || ended_light_ ||
+                             is_store_outdated_ || has_rows_to_write());
+}
+
 bool InactiveStates::write_back_rows(double share) {
   ShardJournal& journal = *context_.journal;
   if (journal.tables().row_bytes() == 0) share = 0;

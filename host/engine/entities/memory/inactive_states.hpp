@@ -115,6 +115,8 @@ class InactiveStates {
   bool write_back_rows(double share);
   // Whether a write of rows is pending, or there is more to write besides what eviction finds.
   bool has_rows_to_write() const;
+  // Whether `write` or `write_back_rows` has anything to do, now or after a commit.
+  bool has_writes() const;
   // Writes committed states and rows to the store, as far as the limit on unfinished writes allows.
   // Requires: is_store_open().
   void write();

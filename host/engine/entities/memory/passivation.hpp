@@ -31,6 +31,11 @@ class Passivation {
 
   // Passivates entities that have been idle for too long. Each call examines a bounded number of entities.
   void passivate_idle(Turn& turn, const HasCapacity& has_capacity);
+  // For how long those calls may pause.
+  std::int64_t pause_max_ms() const {
+    if (activity_.idle() == nullptr || active() == 0) return INT64_MAX;
+    return activity_.idle()->pause_ticks_max() * (IdleSweep::tick_ns / 1'000'000);
+  }
   // Passivates the entities that have neither a stored state nor rows, now that their rows have expired.
   // Requires: the shard is durable.
   void passivate_expired(Turn& turn, const HasCapacity& has_capacity);

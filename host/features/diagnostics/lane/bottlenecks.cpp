@@ -50,7 +50,7 @@ Bottleneck bottleneck_of(const SourceReader& reader, const LanePartition& partit
 void publish_sizes(const LaneType& type) {
   std::uint64_t memory_bytes = 0;
   std::uint64_t resident_row_bytes = 0;
-  type.for_each_with_readers([&](Shard& shard) {
+  type.for_each_awake_with_readers([&](Shard& shard) {
     memory_bytes += shard.memory_bytes();
     if (shard.is_durable() && !shard.states().ledger().has_store())
       resident_row_bytes += shard.journal()->rows().bytes() + shard.journal()->reminders().bytes();
@@ -63,7 +63,7 @@ void publish_sizes(const LaneType& type) {
 void publish_recoveries(LaneContext& ctx, const LaneType& type) {
   std::uint64_t shards = 0;
   double unread = 0;
-  type.for_each_shard([&](Shard& shard) {
+  type.for_each_awake([&](Shard& shard) {
     if (!shard.is_durable()) return;
     const LogOwnership& log = shard.journal()->log_ownership();
     const bool is_claiming =
@@ -99,7 +99,7 @@ void LaneGauges::tick() {
   ctx_.counters.store_backlog_bytes = outflow_.backlog().bytes();
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters == nullptr) continue;
-    publish_sizes(type);
+    if (ctx_.ticks.is_full) publish_sizes(type);
     publish_recoveries(ctx_, type);
   }
   if (ctx_.log == nullptr) return;

@@ -339,7 +339,7 @@ bool WatermarkRun::is_repeat_due() {
   const RemoteRouter* remote = outflow_.messages().remote();
   const std::int64_t rounds = remote == nullptr ? 1 : 1 + (remote->peer_count() - 1) / repeated_peers_max;
   bool has_flag = false;
-  ctx_.shards.for_each([&](const Shard& shard) {
+  ctx_.shards.for_each_awake([&](const Shard& shard) {
     const WatermarkReport report = report_of(shard);
     has_flag = has_flag || report.is_memory_full || report.has_stash;
   });

@@ -66,9 +66,11 @@ void ExpiryRun::tick() {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.policy.erase_after) plan(type);
     if (!notes_receivers || type.plan.policy.durability == Durability::none) continue;
-    type.for_each_shard([&](const Shard& shard) {
-      if (shard.is_open()) note_receivers(type, shard);
-    });
+    for (const auto& shard : type.shards) {
+      if (shard == nullptr || !shard->is_open()) continue;
+      note_receivers(type, *shard);
+      if (shard->journal()->annotations().has_unlogged()) ctx_.shards.use(*shard);
+    }
   }
 }
 

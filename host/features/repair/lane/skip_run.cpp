@@ -87,7 +87,7 @@ std::vector<Blockage> SkipRun::find(TypeNumber type, BlockageSearch search) cons
   std::vector<Blockage> found;
   const LaneType* open = ctx_.shards.find(type);
   if (open == nullptr) return found;
-  open->for_each_shard([&](Shard& shard) {
+  open->for_each_awake([&](Shard& shard) {
     if (!shard.may<Work::upkeep>()) return;
     const SkipScope scope = scope_of(shard);
     shard.input_skips().find(search == BlockageSearch::all ? shard_blockages_max : 1, found);

@@ -102,7 +102,7 @@ void SourceCommands::seek(SourceIndex source, const std::string& topic, Partitio
   if (partition == nullptr) return done(error(ErrorCode::unavailable, "its shard has moved"));
   if (std::string why = inspect(*reader, *partition).unseekable; !why.empty())
     return done(error(ErrorCode::unavailable, std::move(why)));
-  ShardJournal* journal = partition->shard().journal();
+  ShardJournal* journal = ctx_.shards.use(partition->shard())->journal();
   if (journal == nullptr) {
     reader->seek(*partition, to);
     return done(success());
