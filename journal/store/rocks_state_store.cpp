@@ -161,8 +161,8 @@ class RocksStateStore final : public StateStore {
       unreadable_[shard] = true;
     if (opening_.takes_writes()) {
       rocksdb::WriteBatch batch;
-      rocksdb::Status status = forget(shard, batch);
-      if (status.ok()) status = commit(batch);
+      rocksdb::Status status = is_absent(shard) ? rocksdb::Status() : forget(shard, batch);
+      if (status.ok() && batch.Count() > 0) status = commit(batch);
       if (!opening_.disk->has_stopped() && !status.IsIncomplete()) {
         if (!status.ok()) return failed_to("drop", shard, status);
         note_drop(shard, {.is_changed = true});
@@ -368,6 +368,15 @@ class RocksStateStore final : public StateStore {
       status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
     }
     return status;
+  }
+
+  // Each range deletion makes the next read sort all of them again, so many new shards would take quadratic
+  // time. A shard without a mark has no other keys, as they are written and deleted together.
+  bool is_absent(LogShard shard) const {
+    std::string mark;
+    RocksDisk::take_read_error();
+    return opening_.database->Get({}, mark_key(shard), &mark).IsNotFound() &&
+           RocksDisk::take_read_error().ok();
   }
 
   static rocksdb::Status delete_prefix(const std::string& prefix, rocksdb::WriteBatch& batch) {
