@@ -10,6 +10,7 @@ from typing import Any
 
 import msgspec
 
+from ._fields import SCALARS
 from ._turn import BYTES, JSON
 from ._zones import as_local, as_utc, zoned
 
@@ -59,18 +60,19 @@ def _to_sent(value: Any) -> Any:
 def _unset_nones(model: Any) -> dict[str, Any]:
     """Return the fields to leave out, so that `exclude_unset` still tells an absent value from a null."""
     found: dict[str, Any] = {}
-    for name, value in vars(model).items():
-        if value is None and name not in model.model_fields_set and name in type(model).model_fields:
-            if type(model).model_fields[name].default is None:
+    fields = vars(model)
+    for name, value in () if "root" in fields else fields.items():
+        if value is None and name not in model.__pydantic_fields_set__:
+            if (field := model.__pydantic_fields__.get(name)) and field.default is None:
                 found[name] = True
-        elif hasattr(value, "model_fields_set") and not hasattr(value, "root"):
+        elif type(value) not in SCALARS and hasattr(value, "model_fields_set"):
             found[name] = _unset_nones(value)
     return found
 
 
 def _to_stored(value: Any) -> Any:
     if hasattr(value, "model_dump"):
-        exclude = None if hasattr(value, "root") else _unset_nones(value)
+        exclude = _unset_nones(value) or None
         return value.model_dump(mode="json", by_alias=False, round_trip=True, exclude=exclude, warnings=False)
     if isinstance(value, deque):
         return list(value)
@@ -81,10 +83,21 @@ def _to_stored(value: Any) -> Any:
     raise TypeError(f"a {type(value).__name__} cannot be encoded: use dataclasses and built-in types")
 
 
+def _plain_to_stored(model: Any) -> Any:
+    fields = model.__dict__
+    if not SCALARS.issuperset(map(type, fields.values())):
+        return _to_stored(model)
+    if not fields.keys() <= model.__pydantic_fields_set__ and (absent := _unset_nones(model)):
+        return {name: value for name, value in fields.items() if name not in absent}
+    return fields
+
+
 # For other programs. JSON has null in the place of NaN and the infinities.
 encode = msgspec.json.Encoder(enc_hook=_to_sent).encode
 # The same for a value that is decoded again: pydantic's fields have their own names, and none is computed.
 encode_stored = msgspec.json.Encoder(enc_hook=_to_stored).encode
+# The same bytes, for a value that has passed its `plain_test`.
+encode_plain = msgspec.json.Encoder(enc_hook=_plain_to_stored).encode
 
 
 def to_builtins(value: object) -> Any:

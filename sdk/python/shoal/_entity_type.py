@@ -11,7 +11,7 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_id, encode_stored, to_ms
+from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_id, encode_plain, to_ms
 from ._collection import Collection, TurnRows
 from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
@@ -253,7 +253,7 @@ class EntityType:
 
     def _turn(self, function: Any, origin: Method | str, body: Parameter | None = None) -> TurnFunction:
         """Return the hot path, in which every call of a Python function is measurable."""
-        codec, decode, is_plain = self.codec, self.codec.decode_finite, self.codec.plain_test()
+        codec, decode, is_plain = self.codec, self.codec.decode_finite, self.codec.is_plain
         run = _with_rows(function) if self.collections else function
         # Only a handler's turn can expect a reply.
         method = origin if isinstance(origin, Method) else None
@@ -280,7 +280,7 @@ class EntityType:
                     raise refused(status, f"send the reply of {method.place}", too_large="it exceeds 1 MiB")
             try:
                 # msgspec encodes whatever a field holds, so in general only decoding shows what comes back.
-                after = encode_stored(entity) if is_plain(entity) else codec.checked(entity)
+                after = encode_plain(entity) if is_plain(entity) else codec.checked(entity)
             except (*DECODE_ERRORS, TypeError, ValueError) as error:
                 raise _unloadable(_place(origin, error), error) from None
             return codec.preserve(after, codec.unknown_in(state)) if state[0] == PRESERVED else after

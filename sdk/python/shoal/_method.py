@@ -19,7 +19,7 @@ from ._aliases import without_aliases
 from ._assignable import is_assignable
 from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
 from ._errors import AskError, Unfaithful
-from ._plain import plain_test
+from ._plain import SENT_LEAVES, plain_test
 from ._redaction import redacted
 from ._round_trip import check_round_trip
 from ._spellings import respelled, with_floats
@@ -140,7 +140,7 @@ class Parameter:
         if format == "msgpack":
             self.codec, self.decode_strictly = MSGPACK, self._decode_msgpack
         elif not converter.has_models:
-            self.is_plain = plain_test(self.annotation)
+            self.is_plain = plain_test(self.annotation, SENT_LEAVES)
 
     def decode(self, body: bytes | None) -> Any:
         if body and self.codec == JSON:

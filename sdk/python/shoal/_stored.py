@@ -4,7 +4,7 @@ msgspec skips unknown fields, so they are split off before decoding, and merged 
 C++, that is impossible inside a container, whose elements have no stable path.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any, get_origin
 
 import msgspec
@@ -12,18 +12,12 @@ from msgspec import inspect
 
 from ._codec import DECODE_ERRORS, encode_exactly, encode_stored, to_builtins
 from ._fields import nested_types
+from ._plain import plain_test
 from ._round_trip import check_round_trip
 from ._types import Converter, is_optional
 from ._versions import Version, Versions
 
 STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
-# Conditions on the value `{0}`. NaN and the infinities fail the one for floats.
-PLAIN = (
-    (inspect.IntType(), "type({0}) is int"),
-    (inspect.FloatType(), "type({0}) is float and {0} - {0} == 0.0"),
-    (inspect.StrType(), "type({0}) is str"),
-    (inspect.BoolType(), "type({0}) is bool"),
-)
 # The first byte, a space, of a state that has unknown fields. The bridge does not save it.
 PRESERVED = 0x20
 # The first byte of a row that has versions. MessagePack never uses it.
@@ -122,19 +116,8 @@ class StateCodec:
         # `decode_finite` is for a state that `load` or `checked` has returned.
         self.decode, self.decode_finite = converter.from_exact_json, converter.from_own_json
         self._has_structs = sum(isinstance(one, STRUCTS) for one in nested_types(self.info)) > 1
-
-    def plain_test(self) -> Callable[[object], bool]:
-        """Return a test for a state that has only scalars, all of which JSON holds exactly."""
-        if not isinstance(self.info, inspect.StructType) or hasattr(self.info.cls, "__post_init__"):
-            return lambda _: False
-        conditions = [
-            next((text for plain, text in PLAIN if field.type == plain), "False").format(
-                f"state.{field.name}"
-            )
-            for field in self.info.fields
-        ]
-        test: Callable[[object], bool] = eval(f"lambda state: {' and '.join(conditions) or True}")
-        return test
+        # A state that passes this test needs only `encode_plain`, instead of `checked`.
+        self.is_plain = plain_test(cls)
 
     def checked(self, value: object) -> bytes:
         """Return the bytes to store. Raises unless `decode` would give the value back."""
@@ -186,6 +169,7 @@ class RowCodec:
     def __init__(self, annotation: Any, user: str, older: Iterable[Version[Any, Any]] = ()) -> None:
         converter = stored_converter(annotation, user)
         self.info, self.convert = converter.info, converter.from_builtins
+        self.is_plain = plain_test(converter.annotation)
         self.versions = Versions(self, older, lambda former: RowCodec(former, user), user)
 
     def encode(self, value: object) -> bytes:
@@ -227,7 +211,8 @@ class RowCodec:
     def checked(self, value: object) -> bytes:
         """Return the value's plain encoding. Raises unless `decode` would give the value back."""
         encoded = self.encode(value)
-        check_round_trip(value, self.decode_whole(encoded))
+        if not self.is_plain(value):
+            check_round_trip(value, self.decode_whole(encoded))
         return encoded
 
     def to_row(self, encoded: bytes, unknown: Unknown) -> bytes:

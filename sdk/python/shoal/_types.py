@@ -72,12 +72,11 @@ def adapter_of(hint: Any) -> Any:
     return pydantic.TypeAdapter(hint)
 
 
-def _validate(method: Any, data: Any, **options: Any) -> Any:
-    """Call a method of a TypeAdapter."""
+def _validate(adapter: Any, data: Any, method: str = "validate_python", strict: bool | None = False) -> Any:
     try:
-        return method(data, by_name=True, **options)
+        return getattr(adapter.validator, method)(data, strict=strict, by_name=True)
     except ValueError as error:
-        text = describe_pydantic_error(error, method.__self__.core_schema, data)
+        text = describe_pydantic_error(error, adapter.core_schema, data)
     raise msgspec.ValidationError(text) from None
 
 
@@ -96,9 +95,11 @@ def _empty_value(hint: Any) -> Any:
 
 def _build(hint: Any, data: Any, *, strict: bool = True) -> Any:
     """Make an object of a class that msgspec does not know. This is its `dec_hook`."""
+    if is_model(hint) or is_model(typing.get_origin(hint)):
+        return _validate(adapter_of(hint), data)
     cls, stored = typing.get_origin(hint) or hint, stand_in(hint)
     if stored is None:
-        return _validate(adapter_of(hint).validate_python, data, strict=False) if is_model(cls) else data
+        return data
     if stored is datetime and issubclass(cls, datetime) and isinstance(data, str):
         return _construct(cls, data)  # with its nanoseconds
     hook = functools.partial(_build, strict=strict)
@@ -241,7 +242,7 @@ class Converter:
         # Only for JSON that this SDK has written, in which all times have their zone.
         self.from_own_json: Callable[[bytes], Any]
         if self._adapter:
-            self.from_own_json = functools.partial(_validate, self._adapter.validate_json)
+            self.from_own_json = lambda json: _validate(self._adapter, json, "validate_json", strict=None)
         else:
             for one in nested_types(self.info, enters_models=False):
                 self._prepare(one, user)
@@ -273,7 +274,7 @@ class Converter:
 
     def _convert_builtins(self, data: object) -> Any:
         if self._adapter:
-            return _validate(self._adapter.validate_python, data, strict=False)
+            return _validate(self._adapter, data)
         try:
             return self._finish(msgspec.convert(data, self.annotation, str_keys=True, dec_hook=_build))
         except DECODE_ERRORS as error:
@@ -327,6 +328,6 @@ class Converter:
             given = {name: getattr(value, name) for name in names}
             # A missing field has its `pydantic.Field` as its value.
             given = {name: one for name, one in given.items() if type(one).__name__ != "FieldInfo"}
-            valid = _validate(adapter_of(value.__class__).validate_python, given, strict=False)
+            valid = _validate(adapter_of(value.__class__), given)
             for name in names:
                 set_field(value, name, getattr(valid, name))
