@@ -82,6 +82,7 @@ bool BlockingRun::send_turns(BlockingPort& port) {
     send_next(port.take_ready());
     sent = true;
   }
+  if (sent) port.wake();
   return sent;
 }
 

@@ -20,7 +20,7 @@ constexpr std::size_t thread_name_bytes_max = 15;  // Linux's bound
 }  // namespace
 
 BlockingPool::BlockingPool(const Options& options) : counters_(options.lanes) {
-  const int made = sem_init(&queued_, 0, 0);
+  const int made = sem_init(&wake_ups_, 0, 0);
   SHOAL_ASSERT(made == 0);
   const std::string name = ("b-" + options.name).substr(0, thread_name_bytes_max);
   for (std::uint32_t index = 0; index < options.threads; ++index) {
@@ -32,12 +32,13 @@ BlockingPool::BlockingPool(const Options& options) : counters_(options.lanes) {
 
 BlockingPool::~BlockingPool() {
   join();
-  sem_destroy(&queued_);
+  sem_destroy(&wake_ups_);
 }
 
 void BlockingPool::join() {
   if (has_ended()) return;
-  for (std::size_t i = 0; i < workers_.size(); ++i) put(nullptr);  // each ends one thread
+  is_ending_ = true;
+  for (std::size_t i = 0; i < workers_.size(); ++i) sem_post(&wake_ups_);  // each ends one thread
   for (const auto& worker : workers_) worker->thread.join();
 }
 
@@ -48,7 +49,11 @@ bool BlockingPool::has_ended() const {
 
 void BlockingPool::put(std::unique_ptr<BlockingTurn> turn) {
   queue_.enqueue(std::move(turn));
-  sem_post(&queued_);
+  ++queued_;
+}
+
+void BlockingPool::wake() {
+  if (queued_ > 0 && !is_waking_.exchange(true)) sem_post(&wake_ups_);
 }
 
 std::uint32_t BlockingPool::running() const {
@@ -57,33 +62,41 @@ std::uint32_t BlockingPool::running() const {
   return count;
 }
 
-// The semaphore guarantees that a turn is in the queue, but a single attempt may miss it.
+// Returns null if the queue is empty. The count guarantees that a turn is there, but one attempt may miss it.
 std::unique_ptr<BlockingTurn> BlockingPool::take() {
   std::unique_ptr<BlockingTurn> turn;
   const std::lock_guard lock(taking_);
+  if (queued_ == 0) return nullptr;
+  --queued_;
   while (!queue_.try_dequeue(turn)) std::this_thread::yield();
   return turn;
 }
 
 void BlockingPool::loop(Worker& worker) {
   const CrashWitness witness(worker.watch);
-  for (;;) {
-    while (sem_wait(&queued_) != 0) {  // interrupted by a signal
+  while (!is_ending_) {
+    if (sem_wait(&wake_ups_) != 0) continue;  // interrupted by a signal
+    // These accesses are sequentially consistent: either `wake` posts again, or this thread sees its turns.
+    is_waking_ = false;
+    while (std::unique_ptr<BlockingTurn> turn = take()) {
+      wake();
+      run(worker, std::move(turn));
     }
-    std::unique_ptr<BlockingTurn> turn = take();
-    if (!turn) return;
-    const bool is_record = turn->input && (*turn->input)->is_for<PartitionOffset>();
-    if (is_record && draining_.load(std::memory_order_acquire)) {
-      turn->end = BlockingEnd::not_begun;
-    } else {
-      worker.watch.set_turn(turn->turn);
-      const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id),
-                              turn->entity.shard);
-      turn->run(wall_clock_ns(), steady_ns(), worker.watch);
-    }
-    ReturnedTurns& home = *turn->home;
-    home.put(std::move(turn));
   }
+}
+
+void BlockingPool::run(Worker& worker, std::unique_ptr<BlockingTurn> turn) const {
+  const bool is_record = turn->input && (*turn->input)->is_for<PartitionOffset>();
+  if (is_record && draining_.load(std::memory_order_acquire)) {
+    turn->end = BlockingEnd::not_begun;
+  } else {
+    worker.watch.set_turn(turn->turn);
+    const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id),
+                            turn->entity.shard);
+    turn->run(wall_clock_ns(), steady_ns(), worker.watch);
+  }
+  ReturnedTurns& home = *turn->home;
+  home.put(std::move(turn));
 }
 
 }  // namespace shoal::engine

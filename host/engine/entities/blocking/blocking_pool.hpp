@@ -6,6 +6,10 @@
 // reference. A lane submits a turn, and is woken when the turn is complete. Each lane has at most `turns_max`
 // turns in flight, which bounds the queue. A lane never locks or waits here; only the pool's threads lock,
 // among themselves.
+//
+// Waking a thread costs more than a short turn, so only one wake-up is pending at a time. A thread that takes
+// a turn first wakes the next thread if more turns are queued. No turn therefore waits behind a slow one
+// while a thread is idle, and a few threads work off many short turns.
 
 #include <concurrentqueue.h>
 #include <semaphore.h>
@@ -44,8 +48,11 @@ class BlockingPool {
   BlockingPool(const BlockingPool&) = delete;
   BlockingPool& operator=(const BlockingPool&) = delete;
 
-  // Submits a turn. When the turn is complete, it is put into the queue `turn->home`. [lane]
+  // Submits a turn, which may not start before the next `wake`. When the turn is complete, it is put into the
+  // queue `turn->home`. [lane]
   void put(std::unique_ptr<BlockingTurn> turn);
+  // Makes sure that idle threads take the queued turns. [any-thread]
+  void wake();
   // From now on, turns for Kafka records that have not started are returned unprocessed.
   // Requires: the lanes are draining. [control]
   void drain() { draining_.store(true, std::memory_order_release); }
@@ -76,10 +83,14 @@ class BlockingPool {
 
   std::unique_ptr<BlockingTurn> take();
   void loop(Worker& worker);
+  void run(Worker& worker, std::unique_ptr<BlockingTurn> turn) const;
 
   moodycamel::ConcurrentQueue<std::unique_ptr<BlockingTurn>> queue_;
   std::mutex taking_;  // locked only by the pool's threads, never by a lane
-  sem_t queued_{};     // a semaphore that counts the turns in the queue
+  std::atomic<std::size_t> queued_{0};
+  sem_t wake_ups_{};
+  std::atomic<bool> is_waking_{false};  // a wake-up is pending, and its thread has yet to look at the queue
+  std::atomic<bool> is_ending_{false};
   std::vector<BlockingCounters> counters_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> draining_{false};

@@ -44,6 +44,8 @@ class BlockingPort {
   std::unique_ptr<BlockingTurn> make();
   // Submits the turn to the pool. The completed turn comes back through the lane's ReturnedTurns.
   void put(std::unique_ptr<BlockingTurn> turn);
+  // Starts the turns that have been submitted.
+  void wake() const { options_.pool->wake(); }
   // Recycles a completed turn, after its results have been taken.
   void give_back(std::unique_ptr<BlockingTurn> turn);
 

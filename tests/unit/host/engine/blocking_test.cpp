@@ -90,6 +90,17 @@ TEST_F(BlockingTest, AllOthersGoOnWhileATurnBlocks) {
   EXPECT_EQ(waiting(), 0U);
 }
 
+TEST_F(BlockingTest, TurnsThatShareAWakeUpDoNotWaitForEachOther) {
+  const auto first = gate("first");
+  const auto second = gate("second");
+  // The lane finds both messages in its inbox at once.
+  lane_of("a0").put([&](Lane&) {
+    tell("blocking/a0", first->command());
+    tell("blocking/b0", second->command());
+  });
+  EXPECT_TRUE(first->is_reached() && second->is_reached());
+}
+
 TEST_F(BlockingTest, NoMoreTurnsRunThanThereAreThreads) {
   const auto first = gate("first");
   const auto second = gate("second");
