@@ -16,6 +16,7 @@ LaneContext::LaneContext(LaneOptions given)
   shared_state.is_standalone = options.hosts == nullptr;
   shared_state.spans = options.spans;
   shared_state.tell_times = options.tell_times;
+  shared_state.clock = options.clock;
   shared_state.crashes = options.crashes;
   set_outputs(options);
 }

@@ -149,6 +149,7 @@ shoal_status EntityLife::record(Turn& turn, Entity& entity) const {
 }
 
 TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status) {
+  snapshots_.drop_copy();  // no handler has run, so it may be that of an earlier turn
   if (status == SHOAL_STATUS_OK && context_.journal) status = record(turn, entity);
   if (status == SHOAL_STATUS_RETRY && context_.journal && context_.journal->store().has_failed())
     return retry(turn, entity, false, OwnedInput(entity.id(), {}));
@@ -234,8 +235,7 @@ void EntityLife::discard_turn(Turn& turn, Entity& entity, bool is_new) {
     destroy_object(entity);
     timers_.cancel_mode_end(attachment);
     attachment.stop_message_due = false;
-    const bool reloads =
-        is_changed && !(turn.is_late() && snapshots_.retain_copy(entity)) && !restore_at_once(entity);
+    const bool reloads = is_changed && !snapshots_.revert(entity);
     attachment.mode = reloads ? EntityMode::reloading : EntityMode::backing_off;
     if (reloads) reloads_.add(entity.id());
     waiting_.unstash(entity, attachment);
@@ -315,8 +315,9 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
     return {DeadLetterReason::undecodable};
   }
   turn.roll_back();
+  if (context_.journal) snapshots_.copy_if_unchanged(entity);
   destroy_object(entity);
-  if (context_.journal) {
+  if (context_.journal && !snapshots_.revert(entity)) {
     reload_later(turn, entity);
   } else {
     settle_failure(turn, entity);
@@ -324,14 +325,7 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
   return {DeadLetterReason::turn_failed};
 }
 
-// Returns false if the state before the discarded turn has to be read from the log. Requires: the object is
-// destroyed.
-bool EntityLife::restore_at_once(Entity& entity) {
-  return snapshots_.retain_staged(entity) || std::exchange(ShardEntities::durable(entity), {}).revision == 0;
-}
-
 void EntityLife::reload_later(Turn& turn, Entity& entity) {
-  if (restore_at_once(entity)) return settle_failure(turn, entity);
   Attachment& attachment = entities_.attach(entity);
   cancel_own_turns(attachment);
   attachment.mode = EntityMode::reloading;

@@ -169,7 +169,6 @@ class EntityLife {
   TurnResult settle_late(Turn& turn, Entity& entity, bool is_new, Input input);
   void discard_unhandled(Turn& turn, Entity& entity, bool is_new);
   TurnResult failed(Turn& turn, Entity& entity, shoal_status status, bool is_new);
-  bool restore_at_once(Entity& entity);
   void reload_later(Turn& turn, Entity& entity);
   void back_off(Entity& entity, std::int64_t restart_ms);
   void remember_again(const Entity& entity) const;
@@ -196,6 +195,7 @@ class EntityLife {
 template <class Cause>
 [[gnu::always_inline]] inline Handled EntityLife::handle(Turn& turn, Entity& entity, bool is_new,
                                                          const Cause& cause) {
+  if (context_.journal && !is_new) snapshots_.copy_before(turn, entity);
   const TurnTelemetry telemetry(context_, turn, cause);
   if (TurnTelemetry::begin_span(context_, turn) || telemetry.is_due(turn)) [[unlikely]]
     return handle_timed(turn, entity, is_new, cause);

@@ -69,7 +69,6 @@ template <class Body>
     context_.journal->enter(turn, ShardEntities::slot(*entity));
     if (is_new)
       context_.journal->entity_activated(turn, ShardEntities::slot(*entity), ShardEntities::durable(*entity));
-    if (turn.is_behind()) snapshots_.copy(*entity);
   }
   const modules::EntityType& type = *turn.entity().type;
   if (const char* missing = missing_handler(type, body)) [[unlikely]]

@@ -12,6 +12,7 @@
 #include "host/engine/counters/turn_watch.hpp"
 #include "host/engine/entities/shard_lists.hpp"
 #include "host/engine/entities/timers/timer_queue.hpp"
+#include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/messages/outputs.hpp"
 #include "host/engine/replicas/replica_board.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
@@ -35,6 +36,7 @@ struct ShardSharedState {
   ShardLists lists;
   SpanQueue* spans = nullptr;  // null if tracing is off
   TellTimes tell_times;
+  LaneClock clock;
   bool is_congested = false;   // messages for another lane or host are backing up
   bool are_sinks_open = true;  // otherwise no further type starts, because any type may emit to any sink
   bool is_standalone = false;  // no other member could run a type that waits for a sink

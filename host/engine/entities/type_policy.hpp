@@ -17,6 +17,7 @@
 #include "host/config/config.hpp"
 #include "host/engine/counters/counters.hpp"
 #include "host/engine/counters/save_meter.hpp"
+#include "host/engine/entities/durability/state_copy.hpp"
 #include "host/engine/entities/failures/circuit_breaker.hpp"
 #include "host/engine/entities/failures/failure_budget.hpp"
 #include "host/engine/entities/replacement/generations.hpp"
@@ -181,6 +182,7 @@ class TypeMemory {
   FailureBudget failures;
   SaveMeter saves;
   StateAudit audit;
+  StateCopy state_copy;
   // The type runs no turns yet, because a replica that it reads is incomplete, or its module is not ready.
   bool is_preparing = false;
   // This host is closing the type's shards in order to open them again, so their messages wait.

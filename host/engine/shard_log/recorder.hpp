@@ -29,7 +29,7 @@ struct DurableState {
   bool is_remembered = false;
   bool is_uncounted = false;  // the entity is new, and its shard's StoredStates has never had its state
   std::uint8_t warm_up = 0;   // see base::Growth
-  // StateRecorder only: the size of the last state that was loaded or recorded
+  // the size of the last state that was loaded, copied, or recorded by StateRecorder
   std::uint32_t state_bytes = 0;
 
   // StateRecorder only: whether a state with this `state_hash` has to be saved

@@ -1,5 +1,6 @@
 #include "host/engine/entities/durability/entity_snapshots.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -8,6 +9,18 @@
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::engine {
+
+namespace {
+
+// A log that is no longer than a few of an entity's records is read quickly, so it is not worth copies.
+constexpr std::size_t short_log_states = 8;
+constexpr std::size_t record_bytes_typical = 256;  // beside the state
+
+std::string_view text_in(const std::vector<std::uint8_t>& bytes) {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+}  // namespace
 
 // An entity in the table is asked about again after its message has been dequeued, and needs the same answer.
 bool EntitySnapshots::is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const {
@@ -45,6 +58,7 @@ Side EntitySnapshots::adapt(const Turn& turn, Entity& entity, Side side) {
 
 std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
   ShardEntities::durable(entity) = {};
+  drop_copy();
   const journal::SharedState stored = state_at_hand(entity);
   if (Attachment* attachment = entities_.attachment_of(entity)) attachment->returned.reset();
   ShardEntities::durable(entity).is_uncounted = stored == nullptr;
@@ -55,6 +69,8 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
   ShardEntities::durable(entity) = {.revision = stored->revision,
                                     .saved_hash = state_hash(stored->bytes, stored->version),
                                     .state_bytes = static_cast<std::uint32_t>(stored->bytes.size())};
+  copy_.bytes.assign(stored->bytes.begin(), stored->bytes.end());
+  copy_.version = stored->version;
   context_.journal->state_loaded(stored->view());
   states_.ledger().activated(entity.id(), entity.hash());
   return std::nullopt;
@@ -76,21 +92,18 @@ bool EntitySnapshots::is_changed(const Turn& turn, const Entity& entity) {
   const modules::Behaviour& behaviour = context_.type_of(entity).behaviour;
   snapshot_.clear();
   if (behaviour.save(ShardEntities::slot(entity), SIZE_MAX, snapshot_) != SHOAL_STATUS_OK) return true;
-  const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
-  return ShardEntities::durable(entity).differs_from(state_hash(bytes, behaviour.state_version()));
+  return ShardEntities::durable(entity).differs_from(
+      state_hash(text_in(snapshot_), behaviour.state_version()));
 }
 
 // Requires: `save` has succeeded for the entity.
 journal::StoredState EntitySnapshots::saved(const Entity& entity) const {
-  return {entity.id(),
-          ShardEntities::durable(entity).revision,
-          context_.type_of(entity).behaviour.state_version(),
-          {reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size()}};
+  return {entity.id(), ShardEntities::durable(entity).revision,
+          context_.type_of(entity).behaviour.state_version(), text_in(snapshot_)};
 }
 
-void EntitySnapshots::store_saved(Entity& entity, std::uint64_t needs) {
+void EntitySnapshots::store(Entity& entity, journal::StoredState state, std::uint64_t needs) {
   if (std::exchange(ShardEntities::durable(entity).is_uncounted, false)) states_.ledger().count_new();
-  journal::StoredState state = saved(entity);
   state.as_of = states_.position();
   states_.retain(state, entity.hash(), needs);
 }
@@ -99,37 +112,59 @@ void EntitySnapshots::retain(Turn& turn, Entity& entity) {
   const DurableState& state = ShardEntities::durable(entity);
   if (state.revision == 0) return;  // it has nothing in the log
   if (!states_.retains()) return;
-  if (save(entity)) return store_saved(entity, StoredStates::not_appended);
+  if (save(entity)) return store(entity, saved(entity), StoredStates::not_appended);
   unrecovered_.keep_whole_log(entity.id(), state.revision);
   turn.set_error("`save` failed");
   unrecovered_.add(turn, entity.id(), with_another_module("its state could not be saved when it stopped"));
 }
 
-bool EntitySnapshots::retain_staged(const Entity& entity) {
-  const DurableState& state = ShardEntities::durable(entity);
-  const auto staged = context_.journal->staged_state(state);
-  if (!staged) return false;
-  states_.retain({entity.id(), state.revision, staged->version, staged->bytes}, entity.hash(),
-                 StoredStates::not_appended);
-  return true;
-}
-
 void EntitySnapshots::copy(const Entity& entity) {
   const modules::Behaviour& behaviour = context_.type_of(entity).behaviour;
-  copy_.clear();
-  const bool is_copied = ShardEntities::durable(entity).revision != 0 &&
-                         behaviour.save(ShardEntities::slot(entity), SIZE_MAX, copy_) == SHOAL_STATUS_OK;
-  copy_version_ = is_copied ? std::optional(behaviour.state_version()) : std::nullopt;
+  copy_.bytes.clear();
+  if (ShardEntities::durable(entity).revision != 0 &&
+      behaviour.save(ShardEntities::slot(entity), SIZE_MAX, copy_.bytes) == SHOAL_STATUS_OK)
+    copy_.version = behaviour.state_version();
 }
 
-bool EntitySnapshots::retain_copy(const Entity& entity) {
-  if (!copy_version_) return false;
-  states_.retain({entity.id(),
-                  ShardEntities::durable(entity).revision,
-                  *copy_version_,
-                  {reinterpret_cast<const char*>(copy_.data()), copy_.size()}},
-                 entity.hash(), StoredStates::not_appended);
-  return true;
+std::size_t EntitySnapshots::reload_bytes() const {
+  const Checkpoint& checkpoint = context_.journal->checkpoint();
+  return states_.resume_point().is_set() ? checkpoint.bytes_since_light() : checkpoint.log_bytes();
+}
+
+void EntitySnapshots::copy_if_useful(Entity& entity) {
+  DurableState& state = ShardEntities::durable(entity);
+  const bool is_log_short = reload_bytes() < short_log_states * (state.state_bytes + record_bytes_typical);
+  if (state.revision == 0 || is_log_short || context_.journal->staged_state(state)) return;
+  const LaneClock& clock = context_.shared_state->clock;
+  const std::int64_t begin_ns = clock.steady_ns();
+  copy(entity);
+  copy_.charge(begin_ns, clock.steady_ns());
+  if (context_.policy.durability == Durability::events)
+    state.state_bytes = static_cast<std::uint32_t>(std::min<std::size_t>(copy_.bytes.size(), UINT32_MAX));
+}
+
+// An event-sourced entity has no hash of its state, and its handler may have written to it directly.
+void EntitySnapshots::copy_if_unchanged(Entity& entity) {
+  const DurableState& state = ShardEntities::durable(entity);
+  if (copy_.version || context_.policy.durability == Durability::events ||
+      context_.journal->staged_state(state))
+    return;
+  copy(entity);
+  if (copy_.version && state.differs_from(state_hash(text_in(copy_.bytes), *copy_.version))) drop_copy();
+}
+
+bool EntitySnapshots::revert(Entity& entity) {
+  DurableState& state = ShardEntities::durable(entity);
+  auto before = context_.journal->staged_state(state);
+  if (const auto version = std::exchange(copy_.version, std::nullopt))
+    before = journal::StoredState{{}, state.revision, *version, text_in(copy_.bytes)};
+  if (before) {
+    store(entity, {entity.id(), state.revision, before->version, before->bytes}, StoredStates::not_appended);
+    return true;
+  }
+  if (std::exchange(state, {}).revision == 0) return true;
+  copy_.credit_read(reload_bytes());
+  return false;
 }
 
 void EntitySnapshots::erase(std::string_view id, std::uint64_t hash) {
@@ -143,7 +178,8 @@ std::size_t EntitySnapshots::append_active(Entity& entity, Target target) {
   const WatchedState watch = context_.watched_state(entity.id());
   if (!entities_.is_active(entity) || ShardEntities::durable(entity).revision == 0 || !save(entity)) return 0;
   if (target != Target::store) append(saved(entity));
-  if (target != Target::log && states_.ledger().has_store()) store_saved(entity, context_.journal->needed());
+  if (target != Target::log && states_.ledger().has_store())
+    store(entity, saved(entity), context_.journal->needed());
   return snapshot_.size();
 }
 

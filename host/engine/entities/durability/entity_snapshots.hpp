@@ -48,13 +48,20 @@ class EntitySnapshots {
   bool is_changed(const Turn& turn, const Entity& entity);
   // Saves the state of an entity that is leaving memory. Requires: the entity has an object.
   void retain(Turn& turn, Entity& entity);
-  // Keeps, as the entity's passivated state, the state that was already serialized for the next log record.
-  // Returns false if there is no such state.
-  bool retain_staged(const Entity& entity);
-  // Copies the state before a turn that is likely to be discarded, which then needs no read of the log.
-  void copy(const Entity& entity);
-  // Like `retain_staged`, for that copy.
-  bool retain_copy(const Entity& entity);
+  // Called before each call of a handler, unless `load` has just left a copy of the state. Copies the state
+  // if that is affordable, or if the input may turn out to be late.
+  void copy_before(const Turn& turn, Entity& entity) {
+    drop_copy();
+    if (turn.is_behind() && turn.abi()->phase != SHOAL_PHASE_ALARM) return copy(entity);
+    if (copy_.is_affordable(turn.steady_now_ns(), ShardEntities::durable(entity).state_bytes))
+      copy_if_useful(entity);
+  }
+  void drop_copy() { copy_.version.reset(); }
+  // Makes up for a missing copy after a failed turn, if the object still has the recorded state.
+  void copy_if_unchanged(Entity& entity);
+  // Keeps the state from before the current turn as the entity's passivated state. Returns false if that
+  // state has to be read from the log. Requires: the entity's object is destroyed.
+  bool revert(Entity& entity);
   // Deletes the passivated state of an entity whose erasure is in the current batch.
   void erase(std::string_view id, std::uint64_t hash);
 
@@ -74,8 +81,11 @@ class EntitySnapshots {
 
  private:
   bool save(const Entity& entity);
+  void copy(const Entity& entity);
+  void copy_if_useful(Entity& entity);
+  std::size_t reload_bytes() const;
   journal::StoredState saved(const Entity& entity) const;
-  void store_saved(Entity& entity, std::uint64_t needs);
+  void store(Entity& entity, journal::StoredState state, std::uint64_t needs);
   void append(const journal::StoredState& state, std::uint64_t hash);
 
   const ShardContext& context_;
@@ -84,8 +94,7 @@ class EntitySnapshots {
   UnrecoveredEntities& unrecovered_;
   EntitySwitch& switches_;
   std::vector<std::uint8_t> snapshot_;  // a buffer that is reused for each snapshot
-  std::vector<std::uint8_t> copy_;
-  std::optional<std::uint32_t> copy_version_;  // nullopt if `copy_` is not valid
+  StateCopy& copy_ = context_.memory->state_copy;
 };
 
 }  // namespace shoal::engine

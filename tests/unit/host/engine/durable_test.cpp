@@ -203,6 +203,21 @@ TEST_P(DurableTest, ATurnThatFailsLeavesWhatTheOnesBeforeItDid) {
   EXPECT_EQ(host->add("a0", 1), sum(6, 2));
 }
 
+// The first failure reverts to a copy, and the second to the state that it has loaded.
+TEST_P(DurableTest, ATurnThatFailsDoesNotReadALongLog) {
+  {
+    const auto host = start();
+    EXPECT_EQ(host->add("a0", 5), sum(5, 1));
+    for (int other = 0; other < 60; ++other) host->add("b" + std::to_string(other) + "0", 1);
+    journal_.holds_reads = true;
+    for (const char* then : {"fail", "erase and fail"})
+      EXPECT_NE(host->add_then("a0", 100, then).find("turn_failed"), std::string::npos);
+    EXPECT_EQ(host->add("a0", 1), sum(6, 2));
+    journal_.let_read();
+  }
+  EXPECT_EQ(start()->query("a0"), sum(6, 2));
+}
+
 // The first of them has its turn in the same batch as the one that fails.
 TEST_P(DurableTest, ATurnThatFailsInABatchLeavesTheOthersOfIt) {
   const auto host = start();

@@ -37,5 +37,29 @@ TEST(EntityLifePart, ADurableEntityThatFailsIsReloaded) {
   EXPECT_FALSE(fake.states.ledger().find("a"));
 }
 
+// An event-sourced entity cannot show that it is unchanged.
+TEST(EntityLifePart, AnUnchangedStateIsKeptAfterAFailure) {
+  for (const Durability durability : {Durability::state, Durability::events}) {
+    TypePolicy policy;
+    policy.durability = durability;
+    FakeLife fake(ShardKind::durable, policy);
+    Entity& entity = fake.make("a", "intact");
+    ShardEntities::durable(entity).saved_hash = state_hash("intact", 1);
+    fake.life.own_ended(fake.turn, entity, SHOAL_STATUS_FAILED);
+    const journal::SharedState kept = fake.states.ledger().find("a");
+    EXPECT_EQ(kept ? kept->bytes : "", durability == Durability::state ? "intact" : "");
+    EXPECT_EQ(fake.reloads.is_due(), durability == Durability::events);
+  }
+}
+
+TEST(EntityLifePart, AFailedEntityDoesNotGetTheCopyOfAnother) {
+  FakeLife fake(ShardKind::durable);
+  Entity& other = fake.make("other", "foreign");
+  fake.snapshots.retain(fake.turn, other);
+  EXPECT_FALSE(fake.snapshots.load(other));
+  fake.life.own_ended(fake.turn, fake.make("a", "spoilt"), SHOAL_STATUS_FAILED);
+  EXPECT_FALSE(fake.states.ledger().find("a"));
+}
+
 }  // namespace
 }  // namespace shoal::engine::shard_fakes
