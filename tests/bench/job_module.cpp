@@ -1,10 +1,11 @@
 // The module of the group `jobs`. Four types handle flights as JSON, and are written as a user would write
 // them: `stats` keeps totals, `once` also emits them, `rekey` sends each flight to its route's `stats`, and
-// `recent` keeps the last 200 flights. The other types measure rows and reminders, with raw records.
+// `recent` keeps the last 200 flights. The other types measure rows, reminders, failed turns and blocking.
 
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "shoal/json.hpp"
@@ -22,6 +23,7 @@ struct Flight {
   SHOAL_FIELDS(Flight, arr_delay, distance, origin, dest, time_hour)
 };
 struct Get {};
+struct Fail {};
 struct Count {
   std::int64_t flights = 0;
   SHOAL_FIELDS(Count, flights)
@@ -99,6 +101,15 @@ struct Reminded {
       ctx.set_reminder("due", {.due = ctx.shared<Loaded>().at + std::chrono::seconds{delay_s}});
   }
   void on_reminder(shoal::Context&, const shoal::Reminder&) { --pending; }
+  void on(shoal::Context&, const Fail&) {
+    ++pending;
+    throw std::runtime_error("a planted failure");
+  }
+  void on(shoal::Context& ctx, const Get&) const { ctx.reply(Count{static_cast<std::int64_t>(pending)}); }
+};
+
+struct Pooled {
+  void on(shoal::Context&, const Flight&) const {}
 };
 
 template <class Job>
@@ -120,4 +131,7 @@ SHOAL_MODULE("job_bench", "1.0.0", shoal::shared<Loaded>(), job<Stats<Output::no
              shoal::entity<Rekey>("rekey").on<Flight, void>("flight", shoal::json),
              of_raw_records<Table<10>>("small"), of_raw_records<Table<100'000>>("large"),
              of_raw_records<Reminded<20>>("soon"), of_raw_records<Reminded<86'400>>("tomorrow"),
-             of_raw_records<Reminded<0>>("never"))
+             of_raw_records<Reminded<0>>("never")
+                 .on<Fail, void>("fail", shoal::json)
+                 .on<Get, Count>("get", shoal::json),
+             shoal::entity<Pooled>("pooled").on<Flight, void>("flight", shoal::json).blocking())

@@ -1,11 +1,13 @@
 """The group `jobs`: what users write, over the real flights as JSON, with the state logged to Kafka; and the
-cost of rows and reminders."""
+cost of rows, reminders, failed turns and blocking types."""
 
 import collections
 import csv
 import functools
 import gzip
 import json
+import os
+import pathlib
 import time
 
 import oracle
@@ -21,6 +23,12 @@ TABLES = 8  # entities with rows
 TABLE_RECORDS = 4_000_000  # the first quarter adds the rows
 REMINDERS = 1_000_000
 REMINDER_NAME = "due"
+FAILURES = 2_000
+
+
+def cpu_seconds(process):
+    fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def read_flights():
@@ -94,6 +102,10 @@ class JobRuns(Runs):
             host = self.durable_host(name, "flights", {"out": out}, "flight", **settings)
             return self.rate([host], *self.steady_part, progress, check=check)
 
+    def blocking(self):
+        host = self.durable_host("pooled", "flights", message="flight", durability="none")
+        return self.rate([host], *self.steady_part)
+
     def rows_update(self, entity_type):
         self.fill("tables", TABLE_RECORDS, TABLES)
         return self.rate([self.durable_host(entity_type, "tables")], TABLE_RECORDS, TABLE_RECORDS // 4)
@@ -117,6 +129,19 @@ class JobRuns(Runs):
             host.wait(lambda: fired() == REMINDERS, "all reminders have fired", 300, every=LOOK_S)
             return (REMINDERS - before) / (time.perf_counter() - begin)
 
+    def failed_turn_us(self):
+        """The processor time of a call that fails and one that reads, and that of two calls that read."""
+
+        def cost_us(message, code):
+            before = cpu_seconds(host.process)
+            for number in range(FAILURES):
+                assert host.ask("never", f"key-{number}", message)[0] == code
+                assert host.ask("never", f"key-{number}", "get") == (200, {"flights": 1})
+            return 1e6 * (cpu_seconds(host.process) - before) / FAILURES
+
+        with self.reminded("never") as host:
+            return cost_us("fail", 500), cost_us("get", 200)
+
     def reminder_bytes(self):
         """Both hosts are measured after a restart, so that Kafka's buffers are empty."""
         resident = {}
@@ -132,6 +157,18 @@ def job_row(job, runs, count):
     name = f"job_{job}"
     found = measure_in_turn({"raw": runs.raw_stats, job: functools.partial(runs.job, job)}, name, count)
     return row(name, "records/s", [list(zip(found[job], found["raw"]))], COMMAND)
+
+
+def blocking_row(runs, count):
+    variants = {"stats": functools.partial(runs.job, "stats"), "blocking": runs.blocking}
+    found = measure_in_turn(variants, "job_blocking", count)
+    return row(
+        "job_blocking", "records/s", [list(zip(found["blocking"], found["stats"], strict=True))], COMMAND
+    )
+
+
+def failure_row(runs, count):
+    return row("failed_turn_us", "us", [[runs.failed_turn_us() for _ in range(count)]], COMMAND, False)
 
 
 def rows_row(runs, count):
@@ -153,6 +190,8 @@ def bytes_row(runs, count):
 
 ROWS = {
     **{f"job_{job}": functools.partial(job_row, job) for job in JOBS},
+    "job_blocking": blocking_row,
+    "failed_turn_us": failure_row,
     "rows_update": rows_row,
     "reminders_fire": fire_row,
     "reminder_bytes": bytes_row,

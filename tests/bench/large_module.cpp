@@ -31,7 +31,10 @@ struct Table {
     ++count;
     note = event.note;
   }
-  void on(shoal::Context&, const Fail&) const { throw std::runtime_error("a planted failure"); }
+  void on(shoal::Context&, const Fail&) {
+    ++count;
+    throw std::runtime_error("a planted failure");
+  }
   void on(shoal::Context& ctx, const Get&) const { ctx.reply(Count{count}); }
 };
 

@@ -4,12 +4,10 @@
 import functools
 import itertools
 import json
-import os
-import pathlib
 import time
 
 from distant_broker import DistantBroker
-from job_rows import JobRuns, read_flights
+from job_rows import JobRuns, cpu_seconds, read_flights
 from kafka_runs import PARTITIONS
 from rows import row
 from waiting import let_pass
@@ -24,11 +22,6 @@ JOBS = {
 }
 FIGURES = {"cpu": "% of a core", "requests": "requests/s", "bytes": "% of input"}
 ROWS = [f"steady_{job}" for job in JOBS]
-
-
-def cpu_seconds(process):
-    fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def stored_bytes(broker, topic):

@@ -46,7 +46,7 @@ TYPES = {
     "hoard": "hoard",
     "hops": "plain durable blocking",
     "http": "http",
-    "job_bench": "stats once recent rekey small large soon tomorrow never",
+    "job_bench": "stats once recent rekey small large soon tomorrow never pooled",
     "kafka_bench": "counted copied relayed rekeyed table enriched copying asking timed",
     "large_bench": "table dedup",
     "later_hops": "plain durable blocking",
