@@ -33,26 +33,28 @@ bool is_written_alike(const FlatSample& value) {
   return flat.view() == general.view();
 }
 
-// Decodes messages with keys of its own. Without `learns`, it never knows a key.
+// Decodes messages with keys of its own. Without `learns`, it never knows a key, and throws every error.
 class FlatDecoder {
  public:
-  explicit FlatDecoder(bool learns) {
+  explicit FlatDecoder(bool learns) : learns_(learns) {
     target_.known_keys = &keys_;
     for (detail::KnownKeys::Link unreachable; !learns && !keys_.is_full();) keys_.add(unreachable, "", 0);
   }
 
   // Returns the error, or else the value as MessagePack.
   std::string outcome(std::string_view text, FlatSample& value) const {
+    std::string first;
     try {
-      json.decode(text, {&value, &target_}, {});
-      return encode(msgpack, value);
+      json.decode(text, {&value, &target_}, {.first_error = learns_ ? &first : nullptr});
+      return first.empty() ? encode(msgpack, value) : first;
     } catch (const DecodeError& error) {
-      return error.what();
+      return first.empty() ? error.what() : first;
     }
   }
   bool knows_keys() { return keys_.first().get() != nullptr; }
 
  private:
+  bool learns_;
   detail::KnownKeys keys_;
   detail::Target target_ = detail::make_target<FlatSample>();
 };

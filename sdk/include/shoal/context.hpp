@@ -530,7 +530,10 @@ class Context {
   }
 
   static void require(shoal_status status, std::string_view effect, std::string_view about = {}) {
-    if (status == SHOAL_STATUS_OK) return;
+    if (status != SHOAL_STATUS_OK) refuse(status, effect, about);
+  }
+  [[noreturn, gnu::cold, gnu::noinline]] static void refuse(shoal_status status, std::string_view effect,
+                                                            std::string_view about) {
     std::string text(effect);
     if (!about.empty()) text += " '" + std::string(about) + "'";
     throw EffectError(Status{status}, text);

@@ -87,12 +87,40 @@ constexpr Field<Struct, Member> make_field(std::string_view name, Member Struct:
   return {name, pointer};
 }
 
+template <std::size_t index, class F>
+struct FieldAt {
+  F field;
+};
+
+// Takes the place of a std::tuple, which is slow to compile, and would be instantiated for every struct.
+template <class Indexes, class... F>
+struct FieldList;
+template <std::size_t... index, class... F>
+struct FieldList<std::index_sequence<index...>, F...> : FieldAt<index, F>... {
+  static constexpr std::size_t size = sizeof...(F);
+
+  template <class Visit>
+  constexpr auto apply(const Visit& visit) const {
+    return visit(FieldAt<index, F>::field...);
+  }
+};
+
+template <class... F>
+constexpr FieldList<std::index_sequence_for<F...>, F...> list_fields(F... field) {
+  return {{field}...};
+}
+
+template <std::size_t index, class F>
+constexpr F field_at(const FieldAt<index, F>& listed) {
+  return listed.field;
+}
+
 // A struct whose SHOAL_FIELDS does not compile counts as having no fields, so that no further errors follow.
 template <class T>
 concept HasFieldsMacro =
     requires { T::shoal_described(FieldsOf<T>{}); } || requires { shoal_described(FieldsOf<T>{}); };
 template <class... Fields>
-void is_field_list(const std::tuple<Fields...>&);
+void is_field_list(const FieldList<Fields...>&);
 template <class T>
 concept FieldsInside = requires { is_field_list(T::shoal_fields(FieldsOf<T>{})); };
 template <class T>
@@ -146,12 +174,12 @@ constexpr auto listed_fields() {
   } else if constexpr (FieldsBeside<T>) {
     return shoal_fields(FieldsOf<T>{});
   } else {
-    return std::tuple<>{};
+    return list_fields();
   }
 }
 
-template <class... Fields>
-constexpr auto without_collections(const std::tuple<Fields...>& listed) {
+template <class Indexes, class... Fields>
+constexpr auto without_collections(const FieldList<Indexes, Fields...>& listed) {
   if constexpr ((is_collection<std::remove_cv_t<typename Fields::member_type>> || ...)) {
     const auto kept = []<class F>([[maybe_unused]] const F& field) {
       if constexpr (is_collection<std::remove_cv_t<typename F::member_type>>) {
@@ -160,22 +188,30 @@ constexpr auto without_collections(const std::tuple<Fields...>& listed) {
         return std::tuple<F>{field};
       }
     };
-    return std::apply([&](const auto&... field) { return std::tuple_cat(kept(field)...); }, listed);
+    return std::apply([](const auto&... field) { return detail::list_fields(field...); },
+                      listed.apply([&](const auto&... field) { return std::tuple_cat(kept(field)...); }));
   } else {
     return listed;
   }
 }
+
+template <class T>
+inline constexpr auto field_list = without_collections(listed_fields<T>());
+
+template <class T>
+inline constexpr auto field_names = field_list<T>.apply(
+    [](const auto&... field) { return std::array<std::string_view, sizeof...(field)>{field.name...}; });
 
 }  // namespace detail
 
 // Returns the struct's encoded fields as a std::tuple of Field.
 template <Described T>
 constexpr auto fields() {
-  return detail::without_collections(detail::listed_fields<T>());
+  return detail::field_list<T>.apply([](const auto&... field) { return std::tuple{field...}; });
 }
 
 template <Described T>
-inline constexpr std::size_t field_count = std::tuple_size_v<decltype(fields<T>())>;
+inline constexpr std::size_t field_count = detail::field_list<T>.size;
 
 // An enum that has SHOAL_ENUM.
 template <class T>
@@ -191,8 +227,8 @@ constexpr auto enumerators() {
 template <class T, class Visit>
   requires Described<std::remove_const_t<T>>
 constexpr void for_each_field(T& object, Visit&& visit) {
-  std::apply([&](const auto&... field) { (visit(field.name, object.*field.pointer), ...); },
-             fields<std::remove_const_t<T>>());
+  detail::field_list<std::remove_const_t<T>>.apply(
+      [&](const auto&... field) { (visit(field.name, object.*field.pointer), ...); });
 }
 
 namespace detail {
@@ -208,9 +244,9 @@ constexpr bool is_defaulted(const Field& field) {
   };
   const auto among = [&](const auto&... defaulted) { return (same(defaulted, field) || ...); };
   if constexpr (DefaultsInside<T>) {
-    return std::apply(among, T::shoal_defaulted(FieldsOf<T>{}));
+    return T::shoal_defaulted(FieldsOf<T>{}).apply(among);
   } else if constexpr (DefaultsBeside<T>) {
-    return std::apply(among, shoal_defaulted(FieldsOf<T>{}));
+    return shoal_defaulted(FieldsOf<T>{}).apply(among);
   } else {
     return false;
   }
@@ -249,26 +285,23 @@ constexpr auto transient_members() {
   }
 }
 
-template <class T>
-constexpr bool has_duplicate_name() {
-  const auto has_duplicate = [](const auto&... field) {
-    const std::string_view names[] = {field.name..., {}};
-    // Comparing all pairs of names would exceed the compiler's limit on constant evaluation.
-    std::size_t hashes[sizeof...(field) + 1] = {};
-    for (std::size_t i = 0; i < sizeof...(field); ++i) {
-      for (const char letter : names[i]) hashes[i] = hashes[i] * 31 + static_cast<unsigned char>(letter);
-      for (std::size_t j = 0; j < i; ++j) {
-        if (hashes[i] == hashes[j] && names[i] == names[j]) return true;
-      }
+template <std::size_t count>
+constexpr bool has_duplicate_name(const std::array<std::string_view, count>& all) {
+  const std::string_view* const names = all.data();
+  // Comparing all pairs of names would exceed the compiler's limit on constant evaluation.
+  std::size_t hashes[count + 1] = {};
+  for (std::size_t i = 0; i != count; ++i) {
+    for (const char letter : names[i]) hashes[i] = hashes[i] * 31 + static_cast<unsigned char>(letter);
+    for (std::size_t j = 0; j < i; ++j) {
+      if (hashes[i] == hashes[j] && names[i] == names[j]) return true;
     }
-    return false;
-  };
-  return std::apply(has_duplicate, fields<T>());
+  }
+  return false;
 }
 
 template <class T>
 constexpr bool has_removed_field() {
-  return std::apply([](const auto&... field) { return (is_removed<T>(field.name) || ...); }, fields<T>());
+  return field_list<T>.apply([](const auto&... field) { return (is_removed<T>(field.name) || ...); });
 }
 
 }  // namespace detail
@@ -276,14 +309,14 @@ constexpr bool has_removed_field() {
 
 // `static` declares a member function inside a struct and a file-local function outside it, so the same macro
 // works in both places.
-#define SHOAL_FIELDS(Struct, ...)                                                        \
-  [[maybe_unused]] static constexpr void shoal_described(::shoal::FieldsOf<Struct>) {}   \
-  [[maybe_unused]] static constexpr auto shoal_fields(::shoal::FieldsOf<Struct>) {       \
-    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
+#define SHOAL_FIELDS(Struct, ...)                                                                        \
+  [[maybe_unused]] static constexpr void shoal_described(::shoal::FieldsOf<Struct>) {}                   \
+  [[maybe_unused]] static constexpr auto shoal_fields(::shoal::FieldsOf<Struct>) {                       \
+    return ::shoal::detail::list_fields(SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)); \
   }
-#define SHOAL_DEFAULTED(Struct, ...)                                                     \
-  [[maybe_unused]] static constexpr auto shoal_defaulted(::shoal::FieldsOf<Struct>) {    \
-    return ::std::tuple{SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)}; \
+#define SHOAL_DEFAULTED(Struct, ...)                                                                     \
+  [[maybe_unused]] static constexpr auto shoal_defaulted(::shoal::FieldsOf<Struct>) {                    \
+    return ::shoal::detail::list_fields(SHOAL_DETAIL_FOR_EACH(SHOAL_DETAIL_FIELD, Struct, __VA_ARGS__)); \
   }
 #define SHOAL_REMOVED(Struct, ...)                                                         \
   [[maybe_unused]] static constexpr auto shoal_removed(::shoal::FieldsOf<Struct>) {        \

@@ -231,7 +231,7 @@ class ReplyToken {
 
   static constexpr void shoal_described(FieldsOf<ReplyToken>) {}
   static constexpr auto shoal_fields(FieldsOf<ReplyToken>) {
-    return std::tuple{detail::make_field("token", &ReplyToken::text_)};
+    return detail::list_fields(detail::make_field("token", &ReplyToken::text_));
   }
 
  private:

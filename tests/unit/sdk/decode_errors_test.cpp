@@ -46,18 +46,47 @@ Order sample() {
   return {"QQbuyer", 7777777, {line, line}, {{"QQkey", line}}};
 }
 
+// The error that a turn reports, which the decoder may store instead of throwing it.
+template <class T>
+std::string first_error(const shoal::Codec& codec, const std::string& bytes, T&& value) {
+  std::string first;
+  try {
+    codec.decode(bytes, shoal::detail::ValueSlot::of(value), {.first_error = &first});
+  } catch (const shoal::DecodeError& error) {
+    if (first.empty()) first = error.what();
+  }
+  return first;
+}
+
 // Whether it was refused.
 template <class T>
 bool check(const shoal::Codec& codec, const std::string& bytes) {
   try {
     shoal::decode<T>(codec, bytes);
+    EXPECT_EQ(first_error(codec, bytes, T{}), "");
     return false;
   } catch (const shoal::DecodeError& error) {
     const std::string text = error.what();
+    EXPECT_EQ(first_error(codec, bytes, T{}), text);
     for (const char* part : {"QQ", "777", "euro", "yen", "buyer"})
       EXPECT_EQ(text.find(part), std::string::npos) << text;
     for (const char character : text) EXPECT_TRUE(std::isprint(static_cast<unsigned char>(character)));
     return true;
+  }
+}
+
+TEST(FirstError, IsStoredOnlyOutsideContainers) {
+  for (const char* text : {R"({"customer":null,"number":"x","lines":1,"by_name":true})", "{}", "1"}) {
+    Order order;
+    std::string first;
+    EXPECT_NO_THROW(shoal::json.decode(text, shoal::detail::ValueSlot::of(order), {.first_error = &first}));
+    EXPECT_NE(first, "");
+    EXPECT_TRUE(check<Order>(shoal::json, text));
+  }
+  for (const char* text : {R"({"lines":[0,0,0]})", R"({"customer":1,"lines":[{},{},{}]})"}) {
+    Order order;
+    EXPECT_NE(first_error(shoal::json, text, order), "");
+    EXPECT_EQ(order.lines.size(), 1U);
   }
 }
 

@@ -1,9 +1,11 @@
-// Goal: known keys and the flat writer change no result. Method: compares them with the general codecs, at
+// Goal: the short cuts of the codecs change no result. Method: compares them with the general codecs, at
 // the boundaries of each format, and on messages whose layouts vary and are mutated.
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
+#include <map>
 #include <random>
 #include <thread>
 #include <vector>
@@ -41,6 +43,42 @@ TEST(FlatWriter, WritesTextAsTheCodecsDo) {
   EXPECT_TRUE(detail::write_flat<SHOAL_CODEC_JSON>(FlatSample{1, 2, {}, 0.5, true, "x"}, out));
   EXPECT_EQ(out.view(), R"({"count":1,"natural":2,"small":null,"real":0.5,"flag":true,"text":"x"})");
   EXPECT_THROW(encode(json, FlatSample{0, {}, {}, NAN, {}, {}}), EncodeError);
+}
+
+TEST(FlatWriter, WritesElementsAsTheCodecsDo) {
+  const FlatSample plain{1, 2, {}, 0.5, true, "x"};
+  const FlatSample declined{3, {}, {}, {}, {}, std::string(300, '"')};
+  for (const Codec* codec : {&json, &msgpack}) {
+    for (const auto& [a, b] : {std::pair{plain, declined}, {declined, plain}, {plain, plain}}) {
+      using General = std::optional<FlatSample>;
+      EXPECT_EQ(encode(*codec, std::vector{a, b}), encode(*codec, std::vector<General>{a, b}));
+      EXPECT_EQ(encode(*codec, std::map<int, FlatSample>{{1, a}, {2, b}}),
+                encode(*codec, std::map<int, General>{{1, a}, {2, b}}));
+    }
+  }
+  Buffer out;
+  detail::JsonWriter writer(out, detail::Unwritable::refuse);
+  EXPECT_NO_THROW(detail::write_value(std::vector{plain}, writer, detail::depth_max - 2));
+  EXPECT_THROW(detail::write_value(std::vector{plain}, writer, detail::depth_max - 1), EncodeError);
+}
+
+TEST(ShortDecimals, AreWrittenAsTheStandardLibraryWritesThem) {
+  const auto compare = [](double middle) {
+    for (const double value : {std::nextafter(middle, 0.0), middle, -middle, std::nextafter(middle, 1e9)}) {
+      if (detail::is_integral(value)) continue;
+      char text[32];
+      const char* const end = std::to_chars(text, text + 32, value, std::chars_format::general).ptr;
+      ASSERT_EQ(encode(json, value), std::string_view(text, end));
+    }
+  };
+  for (int power = -20; power < 25; ++power) compare(std::ldexp(1, power));
+  std::mt19937_64 random(1);
+  for (std::uint64_t bound = 10; bound < 100'000'000'000'000'000; bound *= 10) {
+    for (double divisor = 1; divisor < 1e13; divisor *= 10) {
+      for (const std::uint64_t digits : {bound - 1, bound}) compare(static_cast<double>(digits) / divisor);
+      for (int count = 0; count < 100; ++count) compare(static_cast<double>(random() % bound) / divisor);
+    }
+  }
 }
 
 std::string varied_message(std::mt19937& random) {

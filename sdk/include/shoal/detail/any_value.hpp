@@ -7,6 +7,8 @@
 #include <string_view>
 #include <type_traits>
 
+#include "shoal/detail/words.hpp"
+
 namespace shoal::detail {
 
 // NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the check misses that the class is final
@@ -36,17 +38,19 @@ inline AnyValue any_of_json(std::string_view json) {
   AnyValue any;
   any.bytes.reserve(json.size());
   unsigned depth = 0;
-  bool is_in_string = false;
-  for (std::size_t at = 0; at < json.size(); ++at) {
-    const char byte = json[at];
-    if (!is_in_string && static_cast<unsigned char>(byte) <= ' ') continue;
-    any.bytes += byte;
-    if (byte == '\\') any.bytes += json[++at];
-    if (byte == '"') is_in_string = !is_in_string;
-    if (is_in_string) continue;
-    if (byte == '[' || byte == '{') any.levels = std::max(any.levels, ++depth);
-    if (byte == ']' || byte == '}') --depth;
+  const char* const end = json.data() + json.size();
+  const char* done = json.data();
+  for (const char* at = done; at != end; ++at) {
+    if (*at == '"') {
+      for (at = find_special(at + 1, end); *at != '"';) at = find_special(at + (*at == '\\' ? 2 : 1), end);
+    } else if (static_cast<unsigned char>(*at) <= ' ') {
+      any.bytes.append(done, at);
+      done = at + 1;
+    }
+    if (*at == '[' || *at == '{') any.levels = std::max(any.levels, ++depth);
+    if (*at == ']' || *at == '}') --depth;
   }
+  any.bytes.append(done, end);
   return any;
 }
 

@@ -3,7 +3,9 @@
 // passed to the caller.
 
 #include <exception>
+#include <initializer_list>
 #include <new>
+#include <string>
 #include <string_view>
 #include <type_traits>
 
@@ -54,6 +56,18 @@ shoal_status guarded(const Receiver* receiver, Body&& body,
   } catch (...) {
     return report_exception(receiver, otherwise);
   }
+}
+
+// Reports the concatenation of `parts`.
+template <class Receiver>
+[[gnu::cold, gnu::noinline]] shoal_status report_undecodable(
+    const Receiver* receiver, std::initializer_list<const char*> parts) noexcept {
+  const shoal_status status = guarded(receiver, [&] {
+    std::string text;
+    for (const char* part : parts) text += part;
+    report(receiver, text);
+  });
+  return status == SHOAL_STATUS_OK ? shoal_status{SHOAL_STATUS_UNDECODABLE} : status;
 }
 
 }  // namespace shoal::detail

@@ -26,7 +26,7 @@ inline shoal_status write_chunks(const shoal_writer& writer, std::string_view by
 
 // Returns all of the reader's bytes. A single chunk is returned directly; several are concatenated in
 // `storage`.
-inline std::string_view read_chunks(const shoal_reader& reader, std::string& storage) {
+[[gnu::noinline]] inline std::string_view read_chunks(const shoal_reader& reader, std::string& storage) {
   const auto next = [&] {
     shoal_bytes chunk{};
     const shoal_status status = reader.read(reader.state, chunk_bytes_max, &chunk);

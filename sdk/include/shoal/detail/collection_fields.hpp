@@ -2,7 +2,6 @@
 // Finds the collections (shoal/rows.hpp) among a behaviour's fields, and among those of its nested structs.
 
 #include <cstddef>
-#include <tuple>
 #include <type_traits>
 
 #include "shoal/fields.hpp"
@@ -16,8 +15,8 @@ class Operator;
 template <class T, class Kind = Collection>
 constexpr std::size_t collection_count();
 
-template <class Kind, class... Fields>
-constexpr std::size_t collection_count_among(const std::tuple<Fields...>*) {
+template <class Kind, class Indexes, class... Fields>
+constexpr std::size_t collection_count_among(const FieldList<Indexes, Fields...>*) {
   return (collection_count<std::remove_cv_t<typename Fields::member_type>, Kind>() + ... + 0);
 }
 

@@ -25,9 +25,8 @@ struct SettingsOf<Behaviour> {
 };
 
 // The object that `configure` creates and `release` destroys.
-template <class Behaviour>
+template <class Settings>
 struct TypeInstance : TypeInfo {
-  using Settings = typename SettingsOf<Behaviour>::type;
   std::optional<Settings> made_settings;
 };
 

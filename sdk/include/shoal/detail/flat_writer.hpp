@@ -10,12 +10,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 #include "shoal/abi/base.h"
 #include "shoal/buffer.hpp"
-#include "shoal/detail/value_writer.hpp"
+#include "shoal/detail/value_kinds.hpp"
 #include "shoal/detail/words.hpp"
 
 namespace shoal::detail {
@@ -35,20 +34,55 @@ constexpr bool is_flat_name(std::string_view name) {
 }
 
 // The fields fit into a fixmap.
-template <class... F>
-constexpr bool are_flat(const std::tuple<F...>& all) {
+template <class Indexes, class... F>
+constexpr bool are_flat(const FieldList<Indexes, F...>& all) {
   return sizeof...(F) > 0 && sizeof...(F) < 16 && (is_flat_field<typename F::member_type> && ...) &&
-         std::apply([](const F&... field) { return (is_flat_name(field.name) && ...); }, all);
+         all.apply([](const F&... field) { return (is_flat_name(field.name) && ...); });
 }
 
 template <class T>
-concept Flat = Described<T> && are_flat(fields<T>());
+concept Flat = Described<T> && are_flat(field_list<T>);
+
+// The shortest round-trip form of a double has at most 24 characters.
+inline constexpr std::size_t number_bytes_max = 32;
+
+// True if the value can be written as a std::int64_t.
+inline bool is_integral(double value) {
+  constexpr double integer_end = 9223372036854775808.0;  // 2^63
+  return value > -integer_end && value < integer_end &&
+         static_cast<double>(static_cast<std::int64_t>(value)) == value;
+}
+
+// Like std::to_chars with the format `general`, but faster for the few decimals of a price or a measurement.
+// Two decimals of up to 15 digits never round to the same double, so one that rounds to the value is its
+// shortest form. The test uses integers, which -ffast-math cannot affect. Requires: the value is finite, and
+// not integral.
+inline char* put_fraction(double value, char* to) {
+  constexpr std::uint64_t scale = 100'000'000;
+  const double magnitude = value < 0 ? -value : value;
+  if (magnitude >= 1e-4 && magnitude < 1e6) {  // the range that has no exponent
+    // The magnitude is `scaled` / 2^shift / scale, and its last binary digit is worth `scale` in `scaled`.
+    const auto bits = std::bit_cast<std::uint64_t>(magnitude);
+    const std::uint64_t shift = 1075 - (bits >> 52);
+    const __uint128_t scaled = __uint128_t{(bits & ((1ULL << 52) - 1)) | 1ULL << 52} * scale;
+    const auto digits = static_cast<std::uint64_t>((scaled + scale / 2) >> shift);
+    if ((__uint128_t{digits} << shift) > scaled - scale / 2) {
+      *to = '-';
+      to = std::to_chars(to + (value < 0 ? 1 : 0), to + number_bytes_max,
+                         static_cast<std::uint32_t>(digits / scale))
+               .ptr;
+      *to++ = '.';
+      for (std::uint64_t rest = digits % scale; rest != 0; rest = rest * 10 % scale)
+        *to++ = static_cast<char>('0' + rest * 10 / scale);
+      return to;
+    }
+  }
+  return std::to_chars(to, to + number_bytes_max, value, std::chars_format::general).ptr;
+}
 
 // Each `put` returns the end of what it has written, or null if it leaves the value to the codec's writer.
 template <shoal_codec codec>
 struct FlatFormat;
-
-inline constexpr std::size_t flat_number_bytes_max = 32;
 
 template <>
 struct FlatFormat<SHOAL_CODEC_JSON> {
@@ -58,12 +92,11 @@ struct FlatFormat<SHOAL_CODEC_JSON> {
   }
   template <Integer Number>
   static char* put(Number value, char* to) {
-    return std::to_chars(to, to + flat_number_bytes_max, value).ptr;
+    return std::to_chars(to, to + number_bytes_max, value).ptr;
   }
   static char* put(double value, char* to) {
     if (is_integral(value)) return put(static_cast<std::int64_t>(value), to);
-    if (!__builtin_isfinite(value)) return nullptr;
-    return std::to_chars(to, to + flat_number_bytes_max, value, std::chars_format::general).ptr;
+    return __builtin_isfinite(value) ? put_fraction(value, to) : nullptr;
   }
   static char* put(std::string_view value, char* to) {
     if (!copy_text(value, to + 1)) return nullptr;
@@ -145,8 +178,7 @@ struct FlatKey {
 template <class Format, class T, std::size_t index>
 inline constexpr FlatKey flat_key = [] {
   FlatKey key;
-  const char* const end =
-      Format::put_key(std::get<index>(fields<T>()).name, index, field_count<T>, key.bytes);
+  const char* const end = Format::put_key(field_names<T>[index], index, field_count<T>, key.bytes);
   key.size = static_cast<std::size_t>(end - key.bytes);
   return key;
 }();
@@ -154,11 +186,11 @@ inline constexpr FlatKey flat_key = [] {
 template <class Value>
 std::size_t flat_bytes_max(const Value& value) {
   if constexpr (Optional<Value>) {
-    return value ? flat_bytes_max(*value) : flat_number_bytes_max;
+    return value ? flat_bytes_max(*value) : number_bytes_max;
   } else if constexpr (std::same_as<Value, std::string>) {
     return value.size() + 2;
   } else {
-    return flat_number_bytes_max;
+    return number_bytes_max;
   }
 }
 
@@ -172,10 +204,10 @@ bool put_member(const Value& value, char*& to) {
 
 template <class Format, class T, std::size_t... index>
 bool write_flat_fields(const T& object, Buffer& out, std::index_sequence<index...>) {
-  static constexpr auto all = fields<T>();
+  constexpr const auto& all = field_list<T>;
   char* to = out.prepare(
-      ((flat_key<Format, T, index>.size + flat_bytes_max(object.*std::get<index>(all).pointer)) + ... + 1));
-  if (!(put_member<Format, flat_key<Format, T, index>>(object.*std::get<index>(all).pointer, to) && ...))
+      ((flat_key<Format, T, index>.size + flat_bytes_max(object.*field_at<index>(all).pointer)) + ... + 1));
+  if (!(put_member<Format, flat_key<Format, T, index>>(object.*field_at<index>(all).pointer, to) && ...))
     return false;
   out.commit(Format::put_end(to));
   return true;

@@ -50,6 +50,11 @@ class JsonWriter final : public ValueWriter {
     observer_context_ = context;
     observer_ = observer;
   }
+  bool flat(const void* value, WriteFlat append) override {
+    out_.commit(begin_value(0));
+    comma_due_ = append(SHOAL_CODEC_JSON, value, out_);
+    return comma_due_;
+  }
   void begin_array(std::size_t) override { open('['); }
   void end_array() override { close(']'); }
   void begin_object(std::size_t) override { open('{'); }
@@ -73,9 +78,6 @@ class JsonWriter final : public ValueWriter {
   }
 
  private:
-  // The shortest round-trip form of a double has at most 24 characters.
-  static constexpr std::size_t number_bytes_max = 32;
-
   // Writes a comma if one is due, and returns space for `bytes` bytes.
   char* begin_value(std::size_t bytes) {
     const bool comma_due = std::exchange(comma_due_, true);
@@ -116,8 +118,10 @@ class JsonWriter final : public ValueWriter {
       text(std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity");
     } else if (is_integral(value)) {
       number(static_cast<std::int64_t>(value));
-    } else {
+    } else if constexpr (std::same_as<Number, float>) {
       number(value, std::chars_format::general);
+    } else {
+      out_.commit(put_fraction(value, begin_value(number_bytes_max)));
     }
   }
 
@@ -180,7 +184,7 @@ class JsonWriter final : public ValueWriter {
     }
   }
 
-  std::string named(std::string_view what) const {
+  [[gnu::cold]] std::string named(std::string_view what) const {
     if (field_.empty()) return std::string(what);
     return "field '" + std::string(field_) + "': " + std::string(what);
   }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <new>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "shoal/abi/entity.h"
@@ -59,33 +60,55 @@ void keep_decoded(shoal_decoded* decoded, const MessageEntry& entry, shoal_bytes
 // from the result.
 template <class Message>
 Message* take_decoded(shoal_decoded* decoded, const MessageEntry& entry, shoal_bytes body) {
-  if (decoded == nullptr || decoded->tag != &entry || decoded->body.data != body.data) return nullptr;
+  if (!Examined<Message> || decoded == nullptr || decoded->tag != &entry || decoded->body.data != body.data)
+    return nullptr;
   decoded->tag = nullptr;
   return static_cast<Message*>(decoded->object);
 }
 
+// Returns the kept message if there is one, and otherwise the value into which the body is decoded.
 template <class Message>
-Message decode_message(const MessageEntry& entry, const shoal_turn& turn, shoal_bytes body) {
+Message initial_message([[maybe_unused]] Message* kept, [[maybe_unused]] shoal_bytes body) {
   if constexpr (Undecoded<Message>) {
     return Message{to_view(body)};
   } else {
-    Message message{};
-    // A tell or an ask without required fields may omit its body. A record may not.
-    if (!Described<Message> || body.size != 0 || turn.record != nullptr) {
-      decode_into(*entry.codec, to_view(body), message);
-    } else if constexpr (Described<Message>) {
-      read_no_body(ValueSlot::of(message));
-    }
-    return message;
+    return kept != nullptr ? std::move(*kept) : Message{};
   }
 }
 
-template <class Message>
-Message message_of_turn(const MessageEntry& entry, const shoal_turn& turn, shoal_bytes body) {
-  if constexpr (Examined<Message>) {
-    if (auto* kept = take_decoded<Message>(turn.decoded, entry, body)) return std::move(*kept);
+// All message types share this function. `Receiver` gets the error.
+template <class Receiver>
+[[gnu::noinline]] shoal_status decode_body(const MessageEntry& entry, shoal_bytes body, ValueSlot message,
+                                           const Receiver* receiver) noexcept {
+  std::string error;
+  try {
+    // A tell or an ask without required fields may omit its body. A record may not.
+    if constexpr (std::is_same_v<Receiver, shoal_turn>) {
+      if (body.size == 0 && receiver->record == nullptr && message.target->kind == Target::Kind::object) {
+        read_no_body(message);
+        return SHOAL_STATUS_OK;
+      }
+    }
+    entry.codec->decode(to_view(body), message, {.first_error = &error});
+    if (error.empty()) return SHOAL_STATUS_OK;
+  } catch (const DecodeError& thrown) {
+    if (error.empty()) return report_undecodable(receiver, {"message '", entry.name, "': ", thrown.what()});
+  } catch (...) {
+    return report_exception(receiver);
   }
-  return decode_message<Message>(entry, turn, body);
+  return report_undecodable(receiver, {"message '", entry.name, "': ", error.c_str()});
+}
+
+// A type with MSGPACK_DEFINE throws its DecodeError.
+template <class Message, class Receiver>
+shoal_status decode_message(const MessageEntry& entry, shoal_bytes body, Message& message,
+                            const Receiver* receiver) {
+  if constexpr (MsgpackDefined<Message>) {
+    decode_into(*entry.codec, to_view(body), message);
+  } else if constexpr (!Undecoded<Message>) {
+    return decode_body(entry, body, ValueSlot::of(message), receiver);
+  }
+  return SHOAL_STATUS_OK;
 }
 
 template <class Message>
@@ -98,10 +121,10 @@ shoal_status examine_message(const MessageEntry& entry, shoal_bytes body, std::i
   } else {
     Message message{};
     try {
-      decode_into(*entry.codec, to_view(body), message);
+      const shoal_status outcome = decode_message(entry, body, message, error);
+      if (outcome != SHOAL_STATUS_OK) return outcome;
     } catch (const DecodeError& failure) {
-      report(error, std::string("message '") + entry.name + "': " + failure.what());
-      return SHOAL_STATUS_UNDECODABLE;
+      return report_undecodable(error, {"message '", entry.name, "': ", failure.what()});
     }
     const shoal_status status = write_time_and_id(message, time_ms, id);
     keep_decoded(decoded, entry, body, message);

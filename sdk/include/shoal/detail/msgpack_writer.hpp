@@ -50,6 +50,7 @@ class MsgpackWriter final : public ValueWriter {
     if (value.write_as_json != nullptr) return encoded(value.bytes);
     write_json_as_msgpack(value.bytes, *this, write_json_scalar<MsgpackWriter>);
   }
+  bool flat(const void* value, WriteFlat append) override { return append(SHOAL_CODEC_MSGPACK, value, out_); }
   void begin_array(std::size_t count) override { packer().pack_array(checked_size(count)); }
   void end_array() override {}
   void begin_object(std::size_t count) override { packer().pack_map(checked_size(count)); }

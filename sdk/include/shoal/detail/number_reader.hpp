@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string_view>
 
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/json_grammar.hpp"
@@ -53,7 +54,7 @@ class NumberReader {
       return ticks(instant_of_seconds(token), target,
                    "a time with decimals counts seconds, up to the year 9999");
     if (!is_integer(token) && token.kind != Token::Kind::real)
-      in_.mismatch("an ISO 8601 time or a number", token.kind);
+      return mismatch("an ISO 8601 time or a number", token);
     return integer(token, target);
   }
 
@@ -68,6 +69,12 @@ class NumberReader {
  private:
   [[gnu::always_inline]] static bool is_integer(const Token& token) {
     return token.kind == Token::Kind::natural || token.kind == Token::Kind::negative;
+  }
+
+  // The result stands in for the value.
+  unsigned mismatch(std::string_view expected, const Token& token) const {
+    in_.mismatch(expected, token.kind, options_.first_error);
+    return 0;
   }
 
   static Token token_of(std::int64_t number) {
@@ -89,7 +96,7 @@ class NumberReader {
       return self.integer(token_of(static_cast<std::int64_t>(number.real)), target);
     if (token.kind == Token::Kind::text && std::fabs(number.real) >= 0x1p63)
       self.in_.fail("the integer is out of the field's range");
-    self.in_.mismatch("an integer", token.kind);
+    return self.mismatch("an integer", token);
   }
 
   [[gnu::noinline]] static double other_real(NumberReader self, Token token, const Target& target) {
@@ -106,7 +113,7 @@ class NumberReader {
       const std::int64_t part_ns = ns_per_second / target.tick.per_second;
       return ns / static_cast<double>(target.tick.seconds) / static_cast<double>(part_ns);
     }
-    if (number.kind != Token::Kind::real) self.in_.mismatch("a number", token.kind);
+    if (number.kind != Token::Kind::real) return self.mismatch("a number", token);
     const double result = target.kind == Target::Kind::real32 ? float_of(number) : number.real;
     if (std::isinf(result) && !std::isinf(token.real))
       self.in_.fail("the number is out of the field's range");

@@ -34,7 +34,7 @@ struct PreservedFields {
 
 // Returns null if the struct in `field` has no unknown fields.
 template <class Preserved>
-Preserved* find_nested(Preserved& preserved, std::string_view field) {
+[[gnu::noinline]] Preserved* find_nested(Preserved& preserved, std::string_view field) {
   for (auto& nested : preserved.nested) {
     if (nested.field == field) return &nested;
   }
@@ -44,7 +44,7 @@ Preserved* find_nested(Preserved& preserved, std::string_view field) {
 // Discards the unknown fields of optional structs that were reset, so that they do not attach to the next
 // value.
 template <class T>
-void discard_orphans(const T& value, PreservedFields& preserved) {
+[[gnu::noinline]] void discard_orphans(const T& value, PreservedFields& preserved) {
   if constexpr (Optional<T>) {
     if (value) return discard_orphans(*value, preserved);
     preserved.values.clear();
@@ -76,7 +76,8 @@ std::string first_preserved(const T& value, const PreservedFields& preserved) {
 
 // Like write_value, but adds the preserved fields to their structs.
 template <class T>
-void write_preserving(const T& value, const PreservedFields* preserved, ValueWriter& writer, unsigned depth) {
+[[gnu::noinline]] void write_preserving(const T& value, const PreservedFields* preserved, ValueWriter& writer,
+                                        unsigned depth) {
   if constexpr (Optional<T>) {
     if (value) return write_preserving(*value, preserved, writer, depth);
   } else if constexpr (Described<T>) {

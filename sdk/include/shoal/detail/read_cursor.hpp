@@ -2,11 +2,13 @@
 // ReadCursor is a decoder's position: a byte of the input, and the path of the value that is being read. A
 // codec's parser derives from it, and presents the input to a ValueReader as a sequence of Tokens.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "shoal/detail/value_kinds.hpp"
 #include "shoal/errors.hpp"
@@ -77,20 +79,25 @@ class ReadCursor {
   // Throws a DecodeError such as "field 'legs[2].dest': REASON (at byte 40 of 90)". `field` extends the path.
   [[noreturn, gnu::cold, gnu::noinline]] void fail(std::string_view reason,
                                                    std::string_view field = {}) const {
-    std::string path;
-    for (const Step& step : steps()) {
-      if (step.name != nullptr) {
-        path.append(path.empty() ? "" : ".").append(*step.name);
-      } else if (step.ordinal > 0) {
-        path.append("[").append(std::to_string(step.ordinal - 1)).append("]");
-      }
-    }
-    if (!field.empty()) path.append(path.empty() ? "" : ".").append(field);
-    fail_at(at_, path.empty() ? "" : "field '" + path + "': ", reason);
+    throw DecodeError(error_text(reason, field));
   }
 
-  [[noreturn, gnu::cold, gnu::noinline]] void mismatch(std::string_view expected, Token::Kind found) const {
-    fail(std::string("expected ").append(expected).append(", found ").append(to_string(found)));
+  // Like `fail`, for a value that is complete, but does not fit. Unwinding costs more than reading the rest
+  // of a record, so this returns if `first_error` is not null, and stores the text there unless it has one.
+  // It always throws inside a container, which wrong elements must not be able to fill.
+  [[gnu::cold, gnu::noinline]] void misfit(std::string* first_error, std::string_view reason,
+                                           std::string_view field = {}) const {
+    const auto is_struct = [](const Step& step) { return step.is_struct; };
+    if (first_error == nullptr || !std::all_of(steps_, steps_ + depth_, is_struct)) fail(reason, field);
+    if (first_error->empty()) *first_error = error_text(reason, field);
+  }
+
+  // A misfit of the token that has just been read. It always throws for the start of an array or object.
+  [[gnu::cold, gnu::noinline]] void mismatch(std::string_view expected, Token::Kind found,
+                                             std::string* first_error = nullptr) const {
+    const bool is_complete = found != Token::Kind::array && found != Token::Kind::object;
+    misfit(is_complete ? first_error : nullptr,
+           std::string("expected ").append(expected).append(", found ").append(to_string(found)));
   }
 
  protected:
@@ -100,15 +107,33 @@ class ReadCursor {
 
   [[noreturn, gnu::cold, gnu::noinline]] void fail_at(const char* at, std::string_view prefix,
                                                       std::string_view reason) const {
-    std::string text(prefix);
-    text.append(reason).append(" (at byte ").append(std::to_string(at - begin_));
-    throw DecodeError(text.append(" of ").append(std::to_string(end_ - begin_)).append(")"));
+    throw DecodeError(with_position(at, std::string(prefix).append(reason)));
   }
 
   const char* at_;
   const char* const end_;
 
  private:
+  [[gnu::cold]] std::string error_text(std::string_view reason, std::string_view field) const {
+    std::string path;
+    for (const Step& step : steps()) {
+      if (step.name != nullptr) {
+        path.append(path.empty() ? "" : ".").append(*step.name);
+      } else if (step.ordinal > 0) {
+        path.append("[").append(std::to_string(step.ordinal - 1)).append("]");
+      }
+    }
+    if (!field.empty()) path.append(path.empty() ? "" : ".").append(field);
+    if (!path.empty()) path.insert(0, "field '").append("': ");
+    return with_position(at_, std::move(path.append(reason)));
+  }
+
+  [[gnu::cold]] std::string with_position(const char* at, std::string text) const {
+    text.append(" (at byte ").append(std::to_string(at - begin_));
+    text.append(" of ").append(std::to_string(end_ - begin_)).append(")");
+    return text;
+  }
+
   const char* const begin_;
   unsigned depth_ = 0;
   Step steps_[depth_max];  // not initialized: that would cost as much as decoding a small message

@@ -70,8 +70,8 @@ void for_each_collection([[maybe_unused]] const T& object, [[maybe_unused]] cons
   if constexpr (is_collection<T>) {
     visit(object);
   } else if constexpr (collection_count<T>() > 0) {
-    std::apply([&](const auto&... field) { (for_each_collection(object.*field.pointer, visit), ...); },
-               listed_fields<T>());
+    listed_fields<T>().apply(
+        [&](const auto&... field) { (for_each_collection(object.*field.pointer, visit), ...); });
   }
 }
 
@@ -152,7 +152,7 @@ struct RowFunctions {
       write_row_json(*row, collections(), out);
       return write_chunks(*writer, out.view());
     } catch (...) {
-      return report_exception(static_cast<const TypeInstance<Behaviour>*>(type)->host);
+      return report_exception(static_cast<const TypeInfo*>(type)->host);
     }
   }
 
@@ -175,7 +175,7 @@ struct RowFunctions {
       const std::string_view name = to_view(key).substr(0, to_view(key).find('\0'));
       const CollectionEntry& collection = find_collection(collections(), name);
       const RowView row{name, to_view(key).substr(name.size() + 1), {}};
-      const Context ctx(*turn, *static_cast<const TypeInstance<Behaviour>*>(type));
+      const Context ctx(*turn, *static_cast<const TypeInfo*>(type));
       RowAccess access(ctx, name);
       access.at_row(row);
       if (json.data == nullptr) {

@@ -11,8 +11,8 @@ namespace shoal::detail {
 
 // The operator cannot see the fields that a newer module wrote, so they are carried over.
 template <class Slot>
-shoal_status parse_state(void*, void* slot, const void* former, shoal_bytes json,
-                         const shoal_writer* error) noexcept {
+[[gnu::cold]] shoal_status parse_state(void*, void* slot, const void* former, shoal_bytes json,
+                                       const shoal_writer* error) noexcept {
   const auto parse = [&] {
     Slot& target = *static_cast<Slot*>(slot);
     const auto* source = static_cast<const Slot*>(former);

@@ -45,8 +45,8 @@ class StoredShapeSink {
 
   // Adds `value` with each of the `shapes`, which are newest first. The first `revert_count` of the older
   // versions can also be written.
-  void add_versions(StoredValue value, std::initializer_list<ShapeOf> shapes,
-                    std::uint32_t revert_count = 0) {
+  [[gnu::noinline]] void add_versions(StoredValue value, std::initializer_list<ShapeOf> shapes,
+                                      std::uint32_t revert_count = 0) {
     const auto current = static_cast<std::uint32_t>(shapes.size());
     value.version = current;
     if (value.fault.empty()) value.fault = storage_fault((*shapes.begin())());
@@ -120,7 +120,7 @@ void add_stored_shape(std::string_view type, const Collection& collection, Store
 
 // Adds all that a type stores. `Functions` are its EntityFunctions.
 template <class Functions>
-void add_type_shapes(StoredShapeSink& shapes) {
+[[gnu::cold]] void add_type_shapes(StoredShapeSink& shapes) {
   using Entity = typename Functions::Entity;
   using Behaviour = typename Entity::Behaviour;
   constexpr const Entity& entity = Functions::entity;

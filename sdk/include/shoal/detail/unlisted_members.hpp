@@ -121,9 +121,8 @@ bool has_other_members(const std::tuple<Transient<Transients>...>&,
 // Does not look into the structs that T contains.
 template <Described T>
 [[gnu::cold]] bool has_unlisted_member() {
-  return std::apply(
-      [](const auto&... field) { return has_other_members<T>(transient_members<T>(), field...); },
-      listed_fields<T>());
+  return listed_fields<T>().apply(
+      [](const auto&... field) { return has_other_members<T>(transient_members<T>(), field...); });
 }
 
 }  // namespace shoal::detail

@@ -229,7 +229,7 @@ inline constexpr bool always_false = false;
 template <class T>
 struct ValidFields {
   static_assert(field_count<T> <= field_count_max, "SHOAL_FIELDS takes at most 256 fields");
-  static_assert(!has_duplicate_name<T>(), "two fields in SHOAL_FIELDS have the same name");
+  static_assert(!has_duplicate_name(field_names<T>), "two fields in SHOAL_FIELDS have the same name");
   static_assert(!has_removed_field<T>(), "a field is listed in both SHOAL_FIELDS and SHOAL_REMOVED");
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 // ValueReader pulls tokens from a codec's parser, and assigns them as the value's Target directs, without
-// building a tree. It recurses once per level of nesting. All its errors are DecodeErrors.
+// building a tree. It recurses once per level of nesting. It throws its errors as DecodeErrors, except
+// for those that it stores in ReadOptions::first_error.
 //
 // A Parser derives from ReadCursor, and has these functions:
 //   Token next()                    consumes a scalar, or the start of an array or object
@@ -62,7 +63,7 @@ class ValueReader {
     }
     switch (slot.target->kind) {
       case Kind::boolean:
-        expect(token, Token::Kind::boolean);
+        if (token.kind != Token::Kind::boolean) return mismatch(Token::Kind::boolean, token);
         *static_cast<bool*>(slot.value) = token.number != 0;
         return;
       case Kind::integer:
@@ -71,7 +72,8 @@ class ValueReader {
       case Kind::real64:
         return slot.target->assign_real(slot.value, numbers().real(token, *slot.target));
       case Kind::text:
-        if (token.kind != Token::Kind::bytes) expect(token, Token::Kind::text);
+        if (token.kind != Token::Kind::text && token.kind != Token::Kind::bytes)
+          return mismatch(Token::Kind::text, token);
         return assign_text(slot, token.text);
       case Kind::enumeration:
         return assign_enumerator(slot, token);
@@ -82,20 +84,20 @@ class ValueReader {
       case Kind::tuple:
         if (token.kind == Token::Kind::bytes && slot.target->holds_bytes)
           return assign_bytes(slot, token.text);
-        expect(token, Token::Kind::array);
+        if (token.kind != Token::Kind::array) return mismatch(Token::Kind::array, token);
         return read_array(slot, token.number);
       case Kind::variant:
         if (token.kind != Token::Kind::object) return assign_bare_alternative(slot, token, start);
         return read_variant(slot, token.number);
       case Kind::dictionary:
-        expect(token, Token::Kind::object);
+        if (token.kind != Token::Kind::object) return mismatch(Token::Kind::object, token);
         return read_dictionary(slot, token.number);
       case Kind::object:
         if constexpr (Parser::has_positional_structs) {
           if (token.kind == Token::Kind::array && options_.input == Input::message)
             return read_positional_struct(slot, token.number);
         }
-        expect(token, Token::Kind::object);
+        if (token.kind != Token::Kind::object) return mismatch(Token::Kind::object, token);
         return read_struct(slot, token.number);
       case Kind::any:
         return read_any(slot, start);
@@ -126,7 +128,7 @@ class ValueReader {
     const Target& target = *slot.target;
     std::size_t index = 0;
     if (token.kind == Token::Kind::text || options_.input != Input::stored) {
-      expect(token, Token::Kind::text);
+      if (token.kind != Token::Kind::text) return mismatch(Token::Kind::text, token);
       index = index_of(token.text, target.names);
     } else {
       const std::uint64_t number = numbers().integer(token, target);
@@ -216,7 +218,7 @@ class ValueReader {
       if (index < slot.target->names.size())
         return assign(slot.target->child(slot.value, index), token, start);
     }
-    in_.mismatch("an object", token.kind);
+    mismatch(object, token);
   }
 
   // Error messages may quote the keys of settings, but not those of other input, such as a Kafka record.
@@ -352,10 +354,12 @@ class ValueReader {
   [[gnu::always_inline]] void leave_struct(const Target& target, const FieldSet<fields_max>& seen) {
     in_.leave();
     if (const std::size_t missing = seen.first_missing_of(target.required); missing != field_count_max) {
-      in_.fail(options_.input == Input::stored
-                   ? "the field is missing (list a new field in SHOAL_DEFAULTED, or make it a std::optional)"
-                   : "the field is missing",
-               target.names[missing]);
+      in_.misfit(
+          options_.first_error,
+          options_.input == Input::stored
+              ? "the field is missing (list a new field in SHOAL_DEFAULTED, or make it a std::optional)"
+              : "the field is missing",
+          target.names[missing]);
     }
   }
 
@@ -410,8 +414,8 @@ class ValueReader {
     return index;
   }
 
-  [[gnu::always_inline]] void expect(const Token& token, Token::Kind kind) const {
-    if (token.kind != kind) in_.mismatch(to_string(kind), token.kind);
+  [[gnu::always_inline]] void mismatch(Token::Kind expected, const Token& token) const {
+    in_.mismatch(to_string(expected), token.kind, options_.first_error);
   }
 
   [[gnu::always_inline]] NumberReader numbers() const { return {in_, options_}; }

@@ -96,7 +96,7 @@ constexpr auto make_shape_members() {
           ShapeMember{field.name, &shape_of<std::remove_cv_t<typename F::member_type>>,
                       !is_optional<typename F::member_type> && !is_defaulted<T>(field)}...};
     };
-    return std::apply(members, fields<T>());
+    return field_list<T>.apply(members);
   }
 }
 

@@ -52,6 +52,8 @@ struct ReadOptions {
   PreservedFields* preserved = nullptr;  // receives the unknown fields of stored input; may be null
   bool is_description = false;           // the input is JSON that was written with Unwritable::escape
   std::span<const ShownAny> shown = {};  // what an Any with the same text becomes; sorted by text
+  // May receive the first error instead of a DecodeError, and then takes precedence over one that is thrown.
+  std::string* first_error = nullptr;
 };
 
 struct Target;
@@ -146,9 +148,8 @@ struct TargetFunctions {
 
   static void field_slots(void* value, ValueSlot* slots) {
     [[maybe_unused]] const ValidFields<T> valid;
-    static constexpr auto all = fields<T>();
-    std::apply([&](const auto&... field) { ((*slots++ = ValueSlot::of(of(value).*field.pointer)), ...); },
-               all);
+    field_list<T>.apply(
+        [&](const auto&... field) { ((*slots++ = ValueSlot::of(of(value).*field.pointer)), ...); });
   }
 
   static constinit inline KnownKeys known_keys;
@@ -204,11 +205,6 @@ struct TargetFunctions {
     }
   }
 };
-
-template <class T>
-inline constexpr auto field_names = std::apply(
-    [](const auto&... field) { return std::array<std::string_view, sizeof...(field)>{field.name...}; },
-    fields<T>());
 
 template <class T>
 struct EnumeratorTable {
@@ -267,7 +263,7 @@ constexpr Target make_struct_target() {
       if (!may_be_missing[index]) target.required.insert(index);
     }
   };
-  std::apply(add, fields<T>());
+  field_list<T>.apply(add);
   for (const std::string_view name : field_names<T>) target.name_filter |= filter_bit(name);
   return target;
 }

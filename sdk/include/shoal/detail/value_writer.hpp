@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "shoal/detail/flat_writer.hpp"
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/value_kinds.hpp"
 #include "shoal/errors.hpp"
@@ -30,6 +31,9 @@ class ValueWriter {
   // Writes a complete value that is already encoded with this codec.
   virtual void encoded(std::string_view bytes) = 0;
   virtual void any(const AnyValue& value) = 0;
+  // Writes a Flat struct with `append`, which calls write_flat. Returns false if that has declined.
+  using WriteFlat = bool (*)(shoal_codec codec, const void* value, Buffer& out);
+  virtual bool flat(const void* value, WriteFlat append) = 0;
   virtual void begin_array(std::size_t count) = 0;
   virtual void end_array() = 0;
   virtual void begin_object(std::size_t count) = 0;
@@ -46,13 +50,6 @@ class ValueWriter {
 // reject.
 template <class T>
 void write_value(const T& value, ValueWriter& writer, unsigned depth = 0);
-
-// True if the value can be written as a std::int64_t.
-inline bool is_integral(double value) {
-  constexpr double integer_end = 9223372036854775808.0;  // 2^63
-  return value > -integer_end && value < integer_end &&
-         static_cast<double>(static_cast<std::int64_t>(value)) == value;
-}
 
 inline unsigned enter(unsigned depth) {
   if (depth == depth_max) throw EncodeError("arrays and objects nest deeper than 32 levels");
@@ -79,15 +76,36 @@ void write_key(const Key& key, ValueWriter& writer) {
   }
 }
 
+// Structs share this function, which keeps their own code short.
+template <class T>
+[[gnu::noinline]] void write_field(std::string_view name, const T& value, ValueWriter& writer,
+                                   unsigned depth) {
+  writer.key(name);
+  write_value(value, writer, depth);
+}
+
 template <class T>
 void write_object(const T& object, ValueWriter& writer, unsigned depth) {
   [[maybe_unused]] const ValidFields<T> valid;
   writer.begin_object(field_count<T>);
-  for_each_field(object, [&](std::string_view name, const auto& field) {
-    writer.key(name);
-    write_value(field, writer, depth);
+  field_list<T>.apply([&](const auto&... field) {
+    (detail::write_field(field.name, object.*field.pointer, writer, depth), ...);
   });
   writer.end_object();
+}
+
+// Only the elements of containers are numerous enough to repay the compilation of two flat writers.
+template <class T>
+void write_element(const T& element, ValueWriter& writer, unsigned depth) {
+  if constexpr (Flat<T>) {
+    const auto append = [](shoal_codec codec, const void* value, Buffer& out) {
+      const T& own = *static_cast<const T*>(value);
+      return codec == SHOAL_CODEC_JSON ? write_flat<SHOAL_CODEC_JSON>(own, out)
+                                       : write_flat<SHOAL_CODEC_MSGPACK>(own, out);
+    };
+    if (depth < depth_max && writer.flat(&element, append)) return;
+  }
+  write_value(element, writer, depth);
 }
 
 // Visits a hash table in the order of its keys, so that equal values have equal bytes.
@@ -156,7 +174,7 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
   } else if constexpr (List<T> || Set<T> || Array<T>) {
     const unsigned inside = enter(depth);
     writer.begin_array(value.size());
-    for_each_in_order(value, [&](const auto& element) { write_value(element, writer, inside); });
+    for_each_in_order(value, [&](const auto& element) { detail::write_element(element, writer, inside); });
     writer.end_array();
   } else if constexpr (Tuple<T>) {
     const unsigned inside = enter(depth);
@@ -174,7 +192,7 @@ void write_value(const T& value, ValueWriter& writer, unsigned depth) {
     writer.begin_object(value.size());
     for_each_in_order(value, [&](const auto& entry) {
       detail::write_key(entry.first, writer);
-      write_value(entry.second, writer, inside);
+      detail::write_element(entry.second, writer, inside);
     });
     writer.end_object();
   } else if constexpr (Described<T>) {
