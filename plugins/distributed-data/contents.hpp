@@ -36,10 +36,20 @@ struct Version {
   SHOAL_FIELDS(Version, sequence, time_us, value)
 };
 
+using Versions = std::map<WriterId, Version>;
+
 struct Edit {
   std::map<WriterId, std::uint64_t> seen{};  // the sequence numbers of the versions that it replaces
   std::optional<Version> version{};          // none for a removal
   SHOAL_FIELDS(Edit, seen, version)
+
+  void apply(WriterId author, Versions& versions) const {
+    for (const auto& [writer, sequence] : seen) {
+      const auto found = versions.find(writer);
+      if (found != versions.end() && found->second.sequence <= sequence) versions.erase(found);
+    }
+    if (version) versions[author] = *version;
+  }
 };
 
 // Consecutive updates of one key by one writer.
@@ -55,11 +65,9 @@ struct Delta {
 };
 
 struct Contents {
-  using Versions = std::map<WriterId, Version>;  // never empty
-
   Kind kind = Kind::none;
   std::int64_t count = 0;
-  std::map<std::string, Versions> entries{};
+  std::map<std::string, Versions> entries{};  // none is empty
   SHOAL_FIELDS(Contents, kind, count, entries)
 
   // For an operator's edits.
@@ -79,11 +87,7 @@ struct Contents {
     count = wrapping_sum(count, delta.amount);
     for (const auto& [name, edit] : delta.edits) {
       Versions& versions = entries[name];
-      for (const auto& [writer, sequence] : edit.seen) {
-        const auto found = versions.find(writer);
-        if (found != versions.end() && found->second.sequence <= sequence) versions.erase(found);
-      }
-      if (edit.version) versions[delta.writer] = *edit.version;
+      edit.apply(delta.writer, versions);
       if (versions.empty()) entries.erase(name);
     }
   }

@@ -32,12 +32,22 @@ constexpr std::size_t backlogs_max = 10'000;
 constexpr std::size_t drains_max = 16;
 constexpr Milliseconds resend_pause{1'000};
 
+// Running sums for one key, which spare an update a visit of all entries.
+struct Sums {
+  std::optional<std::uint64_t>
+      replica{};  // the serial of the replica that they hold for, or 0 for no replica
+  Sizes view{};
+  std::size_t next_bytes = 0;  // of Backlog::next
+};
+
 // The updates of one key that this host's replica may not include yet.
 struct Backlog {
   Delta sent{};                    // is repeated unchanged until the replica includes it
   Delta next{};                    // collects the updates meanwhile
   std::uint64_t synchronized = 0;  // the replica includes the key's updates up to this sequence number
+  Sums sums{};
   SHOAL_FIELDS(Backlog, sent, next, synchronized)
+  SHOAL_TRANSIENT(Backlog, sums)
   SHOAL_DEFAULTED(Backlog, synchronized)
 };
 
@@ -54,13 +64,13 @@ bool is_shallow(const Any& value) {
   }
 }
 
-std::size_t json_bytes(const Delta& delta) {
-  std::size_t bytes = 0;
-  for (const auto& [name, edit] : delta.edits) {
-    bytes += distributed_data::json_bytes(name) + version_overhead_bytes * (1 + edit.seen.size());
-    if (edit.version) bytes += distributed_data::json_bytes(*edit.version);
-  }
-  return bytes;
+// The size of the delta's edit of `name`, if it has one.
+std::size_t edit_bytes(const Delta& delta, const std::string& name) {
+  const auto found = delta.edits.find(name);
+  if (found == delta.edits.end()) return 0;
+  const Edit& edit = found->second;
+  return json_bytes(name) + version_overhead_bytes * (1 + edit.seen.size()) +
+         (edit.version ? json_bytes(*edit.version) : 0);
 }
 
 // Adds an update to the delta, whose sequence number is already that of the update. `base` is the writer's
@@ -70,15 +80,12 @@ void record(Delta& delta, const Update& update, const View& base, std::int64_t t
     delta.amount = wrapping_sum(delta.amount, update.amount);
     return;
   }
-  const std::string name = delta.kind == Kind::register_ ? "" : update.name;
   Edit edit;
-  if (const Contents::Versions* versions = base.find(name)) {
-    for (const auto& [writer, version] : *versions) edit.seen[writer] = version.sequence;
-  }
+  for (const auto& [writer, version] : base.find(update.name)) edit.seen[writer] = version.sequence;
   if (update.operation != Operation::remove && update.operation != Operation::erase)
     edit.version = Version{delta.sequence, time_us, delta.kind == Kind::set ? Any{} : update.value};
-  delta.edits.erase(name);
-  if (edit.version || !edit.seen.empty()) delta.edits.emplace(name, std::move(edit));
+  delta.edits.erase(update.name);
+  if (edit.version || !edit.seen.empty()) delta.edits.emplace(update.name, std::move(edit));
 }
 
 // No input may fail a turn, because the worker would restart without its backlogs.
@@ -88,8 +95,10 @@ struct Worker {
   std::map<std::string, Backlog> backlogs;
   Subscriptions subscriptions;
   std::vector<std::pair<std::uint64_t, ReplyToken>> drains;  // with the sequence numbers that they wait for
+  Sums idle_sums;  // of the key that was last updated without a backlog
   SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains)
   SHOAL_DEFAULTED(Worker, drains)
+  SHOAL_TRANSIENT(Worker, idle_sums)
 
   static Settings configure(const Config& config) {
     Settings settings = config.as<Settings>(json);
@@ -103,7 +112,9 @@ struct Worker {
     if (const auto refusal = try_update(ctx, update))
       return ctx.dead_letter("the key " + update.key + " was not updated: " + *refusal);
     advance(ctx, update.key);
-    if (ctx.expects_reply()) reply(ctx, value_of(ctx, update.key));
+    if (!ctx.expects_reply()) return;
+    if (!update.omit_value) return reply(ctx, value_of(ctx, update.key));
+    reply(ctx, {update.key, view_of(ctx, update.key).kind(), {}, !backlogs.contains(update.key)});
   }
 
   void on(Context& ctx, const Get& get) const {
@@ -138,7 +149,7 @@ struct Worker {
   void on_timer(Context& ctx, const Timer& timer) {
     const std::string key(timer.name());
     const auto found = backlogs.find(key);
-    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent))
+    if (found != backlogs.end() && is_pending(replica_of(ctx, key), found->second.sent))
       return send(ctx, key, found->second.sent);
     advance(ctx, key);
   }
@@ -166,8 +177,7 @@ struct Worker {
     }
   }
 
-  static bool is_pending(Context& ctx, const std::string& key, const Delta& sent) {
-    const Key* replica = ctx.read<Key>(Key::type, key);
+  static bool is_pending(const Key* replica, const Delta& sent) {
     return !sent.empty() && (replica == nullptr || !replica->includes(sent));
   }
 
@@ -179,21 +189,38 @@ struct Worker {
     }
   }
 
-  // The view without `Backlog::next`.
-  View base_of(Context& ctx, const std::string& key) const {
+  static const Key* replica_of(Context& ctx, const std::string& key) { return ctx.read<Key>(Key::type, key); }
+
+  // The view without `Backlog::next`. Either argument may be null.
+  static View base_of(const Key* replica, const Backlog* backlog) {
     static const Contents none;
-    const Key* replica = ctx.read<Key>(Key::type, key);
     View view(replica != nullptr ? replica->contents : none);
+    if (backlog != nullptr && is_pending(replica, backlog->sent)) view.merge(backlog->sent);
+    return view;
+  }
+
+  View view_of(Context& ctx, const std::string& key) const {
     const auto found = backlogs.find(key);
-    if (found != backlogs.end() && is_pending(ctx, key, found->second.sent)) view.merge(found->second.sent);
+    const Backlog* const backlog = found == backlogs.end() ? nullptr : &found->second;
+    View view = base_of(replica_of(ctx, key), backlog);
+    if (backlog != nullptr) view.merge(backlog->next);
     return view;
   }
 
   Value value_of(Context& ctx, const std::string& key) const {
-    View view = base_of(ctx, key);
-    const auto found = backlogs.find(key);
-    if (found != backlogs.end()) view.merge(found->second.next);
-    return {key, view.kind(), view.value(), found == backlogs.end()};
+    const View view = view_of(ctx, key);
+    return {key, view.kind(), view.value(), !backlogs.contains(key)};
+  }
+
+  // Computes the sums again if the replica has changed. Either pointer may be null.
+  Sums current_sums(const View& view, const Key* replica, Backlog* backlog) {
+    Sums& sums = backlog != nullptr ? backlog->sums : idle_sums;
+    const std::uint64_t serial = replica != nullptr ? replica->serial : 0;
+    if (sums.replica == serial) return sums;
+    sums = {serial, view.sizes()};
+    if (backlog == nullptr) return sums;
+    for (const auto& [name, edit] : backlog->next.edits) sums.next_bytes += edit_bytes(backlog->next, name);
+    return sums;
   }
 
   // Returns the reason if the update is refused.
@@ -210,26 +237,34 @@ struct Worker {
     if (!is_shallow(update.value)) return "the value has more than 24 levels of nesting";
     if (writer == 0) writer = ctx.random()() ^ static_cast<WriterId>(ctx.now().time_since_epoch().count());
 
-    const View base = base_of(ctx, update.key);
+    const Key* const replica = replica_of(ctx, update.key);
+    Backlog* backlog = found == backlogs.end() ? nullptr : &found->second;
+    const View base = base_of(replica, backlog);
     View view = base;
-    if (found != backlogs.end()) view.merge(found->second.next);
+    if (backlog != nullptr) view.merge(backlog->next);
     const auto now = std::chrono::floor<std::chrono::microseconds>(ctx.now()).time_since_epoch();
     Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind};
     record(alone, update, view, now.count());
-    const Limits limits{ctx.settings<Settings>().key_kib_max * 1024, value_bytes_max};
-    if (auto refusal = view.refusal_of(alone, limits)) return refusal;
-    if (found != backlogs.end() && json_bytes(found->second.next) + json_bytes(alone) > delta_bytes_max)
+    Sums sums = current_sums(view, replica, backlog);
+    const Sizes limits{ctx.settings<Settings>().key_kib_max * 1024, value_bytes_max};
+    if (auto refusal = view.refusal_of(alone, limits, sums.view)) return refusal;
+    if (backlog != nullptr && sums.next_bytes + edit_bytes(alone, update.name) > delta_bytes_max)
       return "too many of its updates are waiting to be synchronized; try again, or run `shoal why`";
     if (std::int64_t sum = 0; __builtin_add_overflow(view.count(), alone.amount, &sum))
       return "the counter would overflow";
 
-    Delta& next = backlogs.try_emplace(update.key, Backlog{.synchronized = sequence - 1}).first->second.next;
+    if (backlog == nullptr) backlog = &(backlogs[update.key] = {.synchronized = sequence - 1});
+    Delta& next = backlog->next;
     if (next.kind != alone.kind) {
       if (!next.empty()) warn_of_loss(ctx, update.key, "another host has given it another kind");
       next = {.writer = writer, .kind = alone.kind};
+      sums.next_bytes = 0;
     }
     next.sequence = sequence;
+    sums.next_bytes -= edit_bytes(next, update.name);
     record(next, update, base, now.count());
+    sums.next_bytes += edit_bytes(next, update.name);
+    backlog->sums = sums;
     return std::nullopt;
   }
 
@@ -246,10 +281,11 @@ struct Worker {
   // This does not wait for a timer, because timers stop when the host begins to shut down.
   void advance(Context& ctx, const std::string& key) {
     const auto found = backlogs.find(key);
-    if (found != backlogs.end() && !is_pending(ctx, key, found->second.sent)) {
+    if (found != backlogs.end() && !is_pending(replica_of(ctx, key), found->second.sent)) {
       Backlog& backlog = found->second;
       backlog.synchronized = std::max(backlog.synchronized, backlog.sent.sequence);
       backlog.sent = std::exchange(backlog.next, {});
+      backlog.sums = {};
       if (backlog.sent.empty()) {
         backlogs.erase(found);
       } else {

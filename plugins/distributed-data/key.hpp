@@ -3,6 +3,7 @@
 // replicated, which takes the result back to the hosts.
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -24,13 +25,17 @@ inline void warn_of_loss(const Context& ctx, std::string_view key, const std::st
 struct Key {
   static constexpr char type[] = "distributed-data-key";
   // Leaves room for hosts that fill the key concurrently, and stays below a replica's 8 MiB.
-  static constexpr Limits limits{7'680 * 1024, SIZE_MAX};
+  static constexpr Sizes limits{7'680 * 1024, SIZE_MAX};
   static constexpr std::size_t writers_max = 256;
+  static inline std::atomic<std::uint64_t> last_serial = 0;
 
   Contents contents{};
   // The sequence number of each recent writer's last delta. The most recent writer is at the back.
   std::vector<std::pair<WriterId, std::uint64_t>> writers{};
+  // Tells a replica from an earlier one, which may have had the same address. It is never 0.
+  std::uint64_t serial = ++last_serial;
   SHOAL_FIELDS(Key, contents, writers)
+  SHOAL_TRANSIENT(Key, serial)
 
   void validate() const { contents.validate(); }
 
@@ -47,7 +52,9 @@ struct Key {
     std::erase_if(writers, [&](const auto& last) { return last.first == delta.writer; });
     if (writers.size() >= writers_max) writers.erase(writers.begin());
     writers.emplace_back(delta.writer, delta.sequence);
-    if (const auto refusal = View(contents).refusal_of(delta, limits))
+    const View view(contents);
+    Sizes sizes = view.sizes();
+    if (const auto refusal = view.refusal_of(delta, limits, sizes))
       return warn_of_loss(ctx, ctx.id(), *refusal);
     contents.merge(delta);
   }

@@ -1,9 +1,11 @@
 #pragma once
-// A View is the contents of a key with some deltas merged. It copies only the entries that they change.
+// A View is the contents of a key with some deltas merged. It copies nothing, and applies the
+// deltas to an entry when that is read.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -27,62 +29,85 @@ inline std::size_t json_bytes(const Version& version) {
 }
 inline constexpr std::size_t version_overhead_bytes = 108;  // with its writer
 
-struct Limits {
+struct Sizes {
   std::size_t stored_bytes = 0;  // with the versions
   std::size_t value_bytes = 0;   // as in a reply
+
+  // Adds an entry, or with a `sign` of -1, subtracts it.
+  void add(const std::string& name, const Versions& versions, std::ptrdiff_t sign = 1) {
+    if (versions.empty()) return;
+    std::size_t bytes = json_bytes(name) + 1;
+    for (const auto& [writer, version] : versions) bytes += json_bytes(version);
+    value_bytes += sign * bytes;
+    stored_bytes += sign * (bytes + versions.size() * version_overhead_bytes);
+  }
 };
 
 class View {
  public:
-  // `base` must outlive this object.
-  explicit View(const Contents& base) : base_(&base), changed_{base.kind, base.count} {}
+  // `base` and the merged deltas must outlive this object.
+  explicit View(const Contents& base) : base_(&base), head_{base.kind, base.count} {}
 
-  Kind kind() const { return changed_.kind; }
-  std::int64_t count() const { return changed_.count; }
-  // Returns null if there is no such entry.
-  const Contents::Versions* find(const std::string& name) const {
-    const auto& entries = (touched_.contains(name) ? changed_ : *base_).entries;
-    const auto found = entries.find(name);
-    return found == entries.end() ? nullptr : &found->second;
+  Kind kind() const { return head_.kind; }
+  std::int64_t count() const { return head_.count; }
+  // The result is empty if there is no such entry.
+  Versions find(const std::string& name) const {
+    const auto found = base_->entries.find(name);
+    Versions versions = found == base_->entries.end() ? Versions{} : found->second;
+    for (const Delta* delta : deltas_) {
+      const auto edit = delta->edits.find(name);
+      if (edit != delta->edits.end()) edit->second.apply(delta->writer, versions);
+    }
+    return versions;
   }
 
   // See Contents::merge.
   void merge(const Delta& delta) {
-    for (const auto& [name, edit] : delta.edits) {
-      const auto found = base_->entries.find(name);
-      if (touched_.insert(name).second && found != base_->entries.end()) changed_.entries.insert(*found);
-    }
-    changed_.merge(delta);
+    if (delta.empty() || !head_.accepts(delta.kind)) return;
+    head_ = {delta.kind, wrapping_sum(count(), delta.amount)};
+    if (!delta.edits.empty()) deltas_.push_back(&delta);
   }
 
-  // Returns why the delta must not be merged, if so. A delta that frees space is never too large.
-  std::optional<std::string> refusal_of(const Delta& delta, const Limits& limits) const {
-    if (!changed_.accepts(delta.kind))
+  // Visits every entry.
+  Sizes sizes() const {
+    Sizes sum;
+    for_each([&sum](const std::string& name, const Versions& versions) { sum.add(name, versions); });
+    return sum;
+  }
+
+  // Returns why the delta must not be merged, if so. A delta that frees space is never too large. Otherwise
+  // updates `sizes`, which must be this view's.
+  std::optional<std::string> refusal_of(const Delta& delta, const Sizes& limits, Sizes& sizes) const {
+    if (!head_.accepts(delta.kind))
       return "its kind is " + encode(json, kind()) + ", not " + encode(json, delta.kind) +
              "; use another key";
-    if (delta.edits.empty()) return std::nullopt;
-    View merged = *this;
-    merged.merge(delta);
-    const Limits after = merged.sizes();
-    if (after.stored_bytes <= limits.stored_bytes && after.value_bytes <= limits.value_bytes)
-      return std::nullopt;
-    if (after.stored_bytes <= sizes().stored_bytes) return std::nullopt;
-    if (after.value_bytes > limits.value_bytes)
+    Sizes after = sizes;
+    for (const auto& [name, edit] : delta.edits) {
+      Versions versions = find(name);
+      after.add(name, versions, -1);
+      edit.apply(delta.writer, versions);
+      after.add(name, versions);
+    }
+    const bool grows = after.stored_bytes > sizes.stored_bytes;
+    if (grows && after.value_bytes > limits.value_bytes)
       return "its value would exceed " + kib_text(limits.value_bytes) +
              "; divide the data among several keys";
-    return "it would exceed " + kib_text(limits.stored_bytes) +
-           "; divide the data among several keys, or raise types.distributed-data.config.key_kib_max";
+    if (grows && after.stored_bytes > limits.stored_bytes)
+      return "it would exceed " + kib_text(limits.stored_bytes) +
+             "; divide the data among several keys, or raise types.distributed-data.config.key_kib_max";
+    sizes = after;
+    return std::nullopt;
   }
 
   Any value() const {
     if (kind() == Kind::counter) return Any::of(count());
     if (kind() == Kind::set) {
-      std::vector<std::string> elements;
-      for_each([&](const std::string& name, const Contents::Versions&) { elements.push_back(name); });
+      std::vector<std::string_view> elements;
+      for_each([&](const std::string& name, const Versions&) { elements.push_back(name); });
       return Any::of(elements);
     }
     std::map<std::string, Any> values;
-    for_each([&](const std::string& name, const Contents::Versions& versions) {
+    for_each([&](const std::string& name, const Versions& versions) {
       // A tie goes to the first, which is the lowest writer.
       values[name] = std::ranges::max_element(versions, {}, time_of)->second.value;
     });
@@ -90,40 +115,31 @@ class View {
   }
 
  private:
-  static std::int64_t time_of(const Contents::Versions::value_type& version) {
-    return version.second.time_us;
-  }
+  static std::int64_t time_of(const Versions::value_type& version) { return version.second.time_us; }
   static std::string kib_text(std::size_t bytes) { return std::to_string(bytes / 1024) + " KiB"; }
 
-  // Visits the entries in the order of their names.
+  // Visits the entries in the order of their names, which live as long as the base and the deltas.
   template <class Visit>
   void for_each(const Visit& visit) const {
-    auto touched = touched_.begin();
-    const auto visit_touched = [&] {
-      if (const Contents::Versions* versions = find(*touched)) visit(*touched, *versions);
-      ++touched;
+    std::set<std::reference_wrapper<const std::string>, std::less<std::string>> edited;
+    for (const Delta* delta : deltas_) {
+      for (const auto& [name, edit] : delta->edits) edited.insert(edited.end(), name);
+    }
+    auto next = edited.begin();
+    const auto visit_edited = [&] {
+      if (const Versions versions = find(*next); !versions.empty()) visit(*next, versions);
+      ++next;
     };
     for (const auto& [name, versions] : base_->entries) {
-      while (touched != touched_.end() && *touched < name) visit_touched();
-      if (touched == touched_.end() || *touched != name) visit(name, versions);
+      while (next != edited.end() && next->get() < name) visit_edited();
+      if (next == edited.end() || next->get() != name) visit(name, versions);
     }
-    while (touched != touched_.end()) visit_touched();
-  }
-
-  Limits sizes() const {
-    Limits sum;
-    for_each([&sum](const std::string& name, const Contents::Versions& versions) {
-      std::size_t bytes = json_bytes(name) + 1;
-      for (const auto& [writer, version] : versions) bytes += json_bytes(version);
-      sum.value_bytes += bytes;
-      sum.stored_bytes += bytes + versions.size() * version_overhead_bytes;
-    });
-    return sum;
+    while (next != edited.end()) visit_edited();
   }
 
   const Contents* base_;
-  Contents changed_;  // has the entries of `touched_`, unless they are removed
-  std::set<std::string> touched_;
+  Contents head_;  // without entries
+  std::vector<const Delta*> deltas_;
 };
 
 }  // namespace shoal::distributed_data

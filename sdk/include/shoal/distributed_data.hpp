@@ -34,8 +34,9 @@ struct Update {
   std::int64_t amount = 1;
   std::string name{};  // of a set's element or a map's entry
   Any value{};
-  SHOAL_FIELDS(Update, key, operation, amount, name, value)
-  SHOAL_DEFAULTED(Update, amount, name, value)
+  bool omit_value = false;  // of the reply, which then does not grow with a set or a map
+  SHOAL_FIELDS(Update, key, operation, amount, name, value, omit_value)
+  SHOAL_DEFAULTED(Update, amount, name, value, omit_value)
 
   // Updates a counter. The amount may be negative.
   static Update increment(const std::string& key, std::int64_t amount = 1) {
@@ -85,7 +86,8 @@ struct Unsubscribe {
 struct Value {
   std::string key;
   Kind kind = Kind::none;
-  // An integer, a sorted array of strings, the register's value, or an object. Null if the kind is `none`.
+  // An integer, a sorted array of strings, the register's value, or an object. Null if the kind is `none`,
+  // or if the update had `omit_value`.
   Any value{};
   bool synchronized = true;  // false while this host has updates of the key that may not be in the journal
   SHOAL_FIELDS(Value, key, kind, value, synchronized)

@@ -165,6 +165,38 @@ TEST_F(DistributedData, TheUpdatesThatWaitFitIntoOneMessage) {
   agree_on(R"(["in flight"])");
 }
 
+// Without a replica, the testkit too keeps the sums from one update to the next.
+TEST_F(DistributedData, TheSizeOfAKeyFollowsItsUpdatesAndItsReplica) {
+  const auto put = [](TestHost& host, const char* name, std::size_t kib) {
+    return host.update(Update::put("k", name, std::string(kib * 1024, 'x')));
+  };
+  ASSERT_TRUE(put(a, "sent", 400).ok());
+  for (int round = 0; round < 5; ++round) ASSERT_TRUE(put(a, "next", 400).ok());
+  expect_refusal(put(a, "more", 100), "896 KiB");
+  ASSERT_TRUE(a.update(Update::erase("k", "sent")).ok());
+  ASSERT_TRUE(put(a, "more", 100).ok());
+  ASSERT_EQ(a.kit.reload("0"), Status::ok);
+  expect_refusal(put(a, "last", 400), "896 KiB");
+  ASSERT_TRUE(put(b, "other", 300).ok());
+  b.synchronize(keys, "k");
+  a.kit.replicas()[key_type]["k"] = keys.describe("k");  // before its change message
+  expect_refusal(put(a, "last", 100), "896 KiB");
+  EXPECT_TRUE(put(a, "last", 90).ok());
+}
+
+TEST_F(DistributedData, AReplyCanOmitTheValue) {
+  const auto reply_to = [&](const Update& update) {
+    return encode(json, a.update(update).reply.value().as<Value>(json));
+  };
+  EXPECT_EQ(reply_to({.key = "k", .operation = Operation::add, .name = "x", .omit_value = true}),
+            R"({"key":"k","kind":"set","value":null,"synchronized":false})");
+  EXPECT_EQ(reply_to(Update::add("k", "y")),
+            R"({"key":"k","kind":"set","value":["x","y"],"synchronized":false})");
+  agree_on(R"(["x","y"])");
+  EXPECT_EQ(reply_to({.key = "k", .operation = Operation::remove, .name = "z", .omit_value = true}),
+            R"({"key":"k","kind":"set","value":null,"synchronized":true})");
+}
+
 TEST_F(DistributedData, TheKeysThatWaitAreBounded) {
   for (int number = 0; number < 10'000; ++number)
     ASSERT_TRUE(a.update(Update::increment(std::to_string(number))).ok());
