@@ -87,15 +87,18 @@ class Windows : public detail::WindowPanes {
   // The turn's event time is then the window's end minus 1 ms. A window without input is never reported.
   template <class Report>
   void close(Context& ctx, Report&& report) const {
+    Timestamp one_shape_until = Timestamp::min();
     const auto close_one = [&](const OpenWindow& window) {
       counted(ctx, window.first.row);
-      const std::optional<Value> value = value_in(ctx, window);
+      std::optional<Value> value;
+      const bool has_one_shape = merge_panes(ctx, window, value) && window.is_oldest;
+      one_shape_until = has_one_shape ? window.span.end : Timestamp::min();
       if (const std::optional<Pane> bookmark = erase_window(ctx, window))
         put_preserving<Older...>(rows(ctx).at(bookmark->key()), Value{}, {});
       if (value) report(window.span, *value);
     };
     run_due(
-        ctx, [&] { return window_to_close(ctx); }, close_one);
+        ctx, [&] { return window_to_close(ctx, one_shape_until); }, close_one);
   }
 
   // For any turn. Returns the value so far of the earliest open window that contains `time`, if any.
@@ -121,17 +124,21 @@ class Windows : public detail::WindowPanes {
  private:
   std::optional<Value> value_in(const Context& ctx, const OpenWindow& window) const {
     std::optional<Value> value;
-    for (std::optional<Pane> pane = window.first; pane; pane = pane_after(ctx, *pane, window.span.end)) {
-      if (!pane->counts_in(window.span)) continue;
+    merge_panes(ctx, window, value);
+    return value;
+  }
+
+  // Returns the result of `visit_panes`.
+  bool merge_panes(const Context& ctx, const OpenWindow& window, std::optional<Value>& value) const {
+    return visit_panes(ctx, window, [&](const detail::RowView& row) {
       if (!value) {
-        value.emplace(pane->row.value_as<Value, Older...>());
+        value.emplace(row.value_as<Value, Older...>());
       } else if constexpr (can_merge) {
-        value->merge(pane->row.value_as<Value, Older...>());
+        value->merge(row.value_as<Value, Older...>());
       } else {
         fail("has open hopping windows: its value needs a merge function until they have closed");
       }
-    }
-    return value;
+    });
   }
 
   template <class Replaced>

@@ -394,6 +394,59 @@ TEST(Windows, AddingToAnOpenWindowTakesTwoCallsAndNoAllocation) {
   EXPECT_EQ(calls, 2);
 }
 
+TEST(Windows, ClosingALongHoppingWindowSeeksEachPaneOnce) {
+  struct Host {
+    testkit::Rows stored = {};
+    testkit::Expiries expiries = {};
+    testkit::TurnRows rows{stored, expiries, "key", 0};
+    int seeks = 0;
+    std::int64_t alarm_ms = 0;
+  } host;
+  static constexpr auto of = [](const shoal_turn* turn) { return static_cast<Host*>(turn->state); };
+  shoal_effects effects{};
+  effects.row_seek = [](const shoal_turn* turn, shoal_bytes key, shoal_seek seek, shoal_row* row) {
+    ++of(turn)->seeks;
+    return of(turn)->rows.seek(detail::to_view(key), seek, *row);
+  };
+  effects.row_put = [](const shoal_turn* turn, const shoal_row* row) {
+    return of(turn)->rows.put(detail::to_view(row->key), detail::to_view(row->value), INT64_MAX);
+  };
+  effects.set_alarm = [](const shoal_turn* turn, std::int64_t time_ms) -> shoal_status {
+    of(turn)->alarm_ms = time_ms;
+    return SHOAL_STATUS_OK;
+  };
+  effects.row_erase = [](const shoal_turn* turn, shoal_bytes key) {
+    return of(turn)->rows.erase(detail::to_view(key));
+  };
+  shoal_turn turn{};
+  turn.effects = &effects;
+  turn.state = &host;
+  turn.timing = SHOAL_TIMING_TIMED;
+  const detail::TypeInfo type;
+  Scripted entity;
+  script = {};
+  script.declared.windows = {"windows", hopping(100ms, 1ms)};
+  std::vector<std::int64_t> ids;
+  for (std::int64_t id = 0; id < 100; ++id) {
+    turn.event_time_ms = turn.watermark_ms = 1000 + id;
+    Context ctx(turn, type);
+    script.declared.count(ctx, {.id = ids.emplace_back(id)});
+  }
+  std::vector<std::int64_t> last;
+  script.on_alarm = [&](Context& ctx, const Operators& all) {
+    all.windows.close(ctx, [&](Window, const Ids& found) { last = found.all; });
+  };
+  for (std::int64_t time_ms = 1000; time_ms < 1100; ++time_ms) {
+    turn.event_time_ms = turn.watermark_ms = time_ms;
+    host.seeks = 0;
+    Context ctx(turn, type);
+    detail::run_alarm_pass(entity, ctx);
+    ASSERT_EQ(host.alarm_ms, time_ms + 1);
+  }
+  EXPECT_EQ(last, ids);
+  EXPECT_LE(host.seeks, 100 + 15);
+}
+
 }  // namespace
 }  // namespace shoal::tests
 

@@ -70,6 +70,12 @@ class RowAccess {
     return seek(end.view(), SHOAL_SEEK_BEFORE);
   }
 
+  // Requires: `row` is a valid result of a seek, so its whole key is in memory.
+  std::optional<RowView> after(const RowView& row) const {
+    const std::size_t skipped = collection_.size() + 1;
+    return seek({row.parts.data() - skipped, skipped + row.parts.size()}, SHOAL_SEEK_AFTER);
+  }
+
   // Ignores the rows of other collections.
   std::optional<RowView> seek(std::string_view key, shoal_seek seek) const {
     shoal_row row{};

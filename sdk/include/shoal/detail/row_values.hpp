@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "shoal/buffer.hpp"
+#include "shoal/detail/flat_reader.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
@@ -94,7 +95,7 @@ struct RowView {
     try {
       std::uint32_t version = 1 + sizeof...(Older);
       const VersionedBytes stored = RowEnvelope::read(value, version);
-      if (stored.version == version)
+      if (stored.version == version && !read_flat(stored.bytes, decoded))
         msgpack.decode(stored.bytes, ValueSlot::of(decoded), {.input = Input::stored, .preserved = &unknown});
       ((stored.version == --version ? migrate<Older>(stored, decoded) : void()), ...);
     } catch (const DecodeError& error) {

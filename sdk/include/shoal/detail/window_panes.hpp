@@ -13,9 +13,13 @@
 // window has been reported. Its pane therefore has a *shift*, which is added to the key's offset. A hopping
 // pane with a shift has a row of its own, and is not part of its first windows. A session starts that much
 // before its pane; the SDK opens no such session, but stored rows may have one.
+//
+// A hopping window is merged from all its panes. Stored sums of several panes would round differently, and an
+// older module would not update them for late input.
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 #include <tuple>
 
 #include "shoal/detail/operator.hpp"
@@ -65,6 +69,7 @@ class WindowPanes : public Operator {
 
     Window span;
     Pane first;
+    bool is_oldest = false;  // whether `first` is known to be the collection's first pane
     Timestamp due = last_instant(span);
   };
 
@@ -118,20 +123,36 @@ class WindowPanes : public Operator {
     return pane;
   }
 
-  // The next pane of the same window, which ends at `end`.
-  std::optional<Pane> pane_after(const Context& ctx, const Pane& pane, Timestamp end) const {
-    if (!pane.grid.overlaps()) return std::nullopt;
-    for (auto next = next_pane(ctx, pane); next && next->span.start < end; next = next_pane(ctx, *next)) {
-      if (next->grid == pane.grid) return next;
+  // Calls `visit` with the row of each pane that counts in the window, oldest first. Returns true if it is a
+  // hopping window, and no pane of another shape lies between its first pane and its end.
+  template <class Visit>
+  bool visit_panes(const Context& ctx, const OpenWindow& window, const Visit& visit) const {
+    const WindowGrid grid = window.first.grid;
+    if (window.first.counts_in(window.span)) visit(window.first.row);
+    if (!grid.overlaps()) return false;
+    Buffer end;
+    Buffer shape;
+    append_key(window.span.end, end);
+    append_key(std::tuple(grid.size, grid.step, grid.offset), shape);
+    bool has_one_shape = true;
+    const RowAccess access = rows(ctx);
+    for (auto row = seek(ctx, SHOAL_SEEK_AFTER, window.first.key()); row && row->parts < end.view();
+         row = access.after(*row)) {
+      if (!is_ordinary(row->parts, end.view(), shape.view())) {
+        const Pane pane = pane_of(row).value();
+        has_one_shape = has_one_shape && pane.grid == grid;
+        if (pane.grid != grid || !pane.counts_in(window.span)) continue;
+      }
+      visit(*row);
     }
-    return std::nullopt;
+    return has_one_shape;
   }
 
   // These two iterate over the open windows of all shapes, in the order of their first panes.
   std::optional<OpenWindow> first_window(const Context& ctx) const {
     const std::optional<Pane> pane = pane_of(rows(ctx).first());
     if (!pane) return std::nullopt;
-    return OpenWindow{pane->window(), *pane};
+    return OpenWindow{pane->window(), *pane, true};
   }
   std::optional<OpenWindow> window_after(const Context& ctx, const OpenWindow& window) const {
     if (window.first.grid.overlaps() && window.next_start() <= window.first.span.start)
@@ -140,12 +161,14 @@ class WindowPanes : public Operator {
   }
 
   // A window that is due, or else the one that is due next. After a change of shape, that may not be the
-  // first.
-  std::optional<OpenWindow> window_to_close(const Context& ctx) const {
+  // first. Requires: all panes that start before `one_shape_until` have the same hopping shape.
+  std::optional<OpenWindow> window_to_close(const Context& ctx, Timestamp one_shape_until) const {
     std::optional<OpenWindow> best = first_window(ctx);
     if (!best || best->due <= ctx.event_time()) return best;
-    for (auto pane = next_pane(ctx, best->first); pane && pane->span.start < best->span.end;
-         pane = next_pane(ctx, *pane)) {
+    std::optional<Pane> pane = best->first.span.start < one_shape_until
+                                   ? pane_of(seek(ctx, SHOAL_SEEK_AT_OR_AFTER, one_shape_until))
+                                   : next_pane(ctx, best->first);
+    for (; pane && pane->span.start < best->span.end; pane = next_pane(ctx, *pane)) {
       if (pane->grid.overlaps() && pane->grid == best->first.grid) continue;
       const std::optional<OpenWindow> window = window_at(ctx, *pane);
       if (window && window->due < best->due) best = window;
@@ -189,6 +212,23 @@ class WindowPanes : public Operator {
   bool is_in_open_session(const Context& ctx, Timestamp time) const {
     const std::optional<Pane> pane = current_pane_before(ctx, ctx.watermark() + Milliseconds{1});
     return pane && pane->span.end > ctx.watermark() && pane->window().start <= time;
+  }
+
+  // Recognizes most panes of an encoded shape without decoding their keys: those that have no shift, are no
+  // bookmarks, and whose times have the tag, and thus the size, of the encoded `time`.
+  static bool is_ordinary(std::string_view parts, std::string_view time, std::string_view shape) {
+    const std::size_t size = time.size();
+    return parts.size() == 2 * size + shape.size() && parts[0] == time[0] && parts[size] == time[0] &&
+           parts.ends_with(shape) && !parts.starts_with(parts.substr(size, size));
+  }
+
+  // The next pane of the same window, which ends at `end`.
+  std::optional<Pane> pane_after(const Context& ctx, const Pane& pane, Timestamp end) const {
+    if (!pane.grid.overlaps()) return std::nullopt;
+    for (auto next = next_pane(ctx, pane); next && next->span.start < end; next = next_pane(ctx, *next)) {
+      if (next->grid == pane.grid) return next;
+    }
+    return std::nullopt;
   }
 
   // These three find panes of any shape.
