@@ -84,6 +84,17 @@ class Turns(ScriptedCase):
         self.host.says("printed é")
         self.host.says("warn", "scripted", "logged é")
 
+    def test_the_bridge_reads_the_rows_between_two_keys(self):
+        def between(after, before):
+            keys = f"Script.queue._row_key({after}), Script.queue._row_key({before})"
+            return f"ctx._rows_between({keys})"
+
+        self.value("self.queue.extend([5, 6, 7, 8])\n")
+        for bounds, wanted in (((0, 3), [6, 7]), ((-1, 9), [5, 6, 7, 8]), ((1, 2), []), ((3, 9), [])):
+            self.assertEqual(wanted, self.value(f"[value[0] for _, value in {between(*bounds)}]"))
+        status = self.value(f"shoal._errors.Status({between(0, 3)}).name", kind="waiter")
+        self.assertEqual("UNSUPPORTED", status)
+
     def test_an_operator_repairs_states_and_rows(self):
         self.value("self.items['a', 1] = Item(2); self.queue.extend([1, 2, 3])\n", "r")
         edit = "entity", "set", "script", "r", "--yes"

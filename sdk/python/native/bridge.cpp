@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "entity_functions.hpp"
+#include "key_functions.hpp"
 #include "shoal/abi/schema.h"
 #include "turn_object.hpp"
 #include "watched_call.hpp"
@@ -156,6 +157,8 @@ PyMODINIT_FUNC PyInit__bridge() {
   static PyMethodDef functions[] = {{"log", write_log, METH_VARARGS, nullptr},
                                     {"publish_metrics", publish_metrics, METH_VARARGS, nullptr},
                                     {"interrupt_overdue", interrupt_overdue, METH_VARARGS, nullptr},
+                                    {"encode_parts", encode_parts, METH_VARARGS, nullptr},
+                                    {"decode_parts", decode_parts, METH_VARARGS, nullptr},
                                     {}};
   static PyModuleDef definition{PyModuleDef_HEAD_INIT, "shoal._bridge", {}, -1, functions, {}, {}, {}, {}};
   Object module(PyModule_Create(&definition));

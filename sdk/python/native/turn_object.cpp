@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "shoal/detail/abi_bytes.hpp"
+
 namespace shoal::python {
 namespace {
 
@@ -122,14 +124,34 @@ PyObject* accept_input(const shoal_turn& turn, PyObject*) {
   return Py_NewRef(Py_None);
 }
 
+PyObject* row_object(const shoal_row& row) {
+  const Object key(to_python(row.key));
+  const Object value(to_python(row.value));
+  return key && value ? PyTuple_Pack(2, key.get(), value.get()) : nullptr;
+}
+
 PyObject* seek_row(const shoal_turn& turn, PyObject* arguments) {
   shoal_bytes key{};
   shoal_seek direction = 0;
   if (!PyArg_ParseTuple(arguments, "O&I", borrow_bytes, &key, &direction)) return nullptr;
   shoal_row row{};
   const shoal_status status = turn.effects->row_seek(&turn, key, direction, &row);
-  if (status != SHOAL_STATUS_OK) return status_of(status);
-  return Py_BuildValue("NN", to_python(row.key), to_python(row.value));
+  return status == SHOAL_STATUS_OK ? row_object(row) : status_of(status);
+}
+
+PyObject* get_rows_between(const shoal_turn& turn, PyObject* arguments) {
+  shoal_row row{};
+  shoal_bytes before{};
+  if (!PyArg_ParseTuple(arguments, "O&O&", borrow_bytes, &row.key, borrow_bytes, &before)) return nullptr;
+  Object rows(PyList_New(0));
+  while (rows) {
+    const shoal_status status = turn.effects->row_seek(&turn, row.key, SHOAL_SEEK_AFTER, &row);
+    if (status != SHOAL_STATUS_OK && status != SHOAL_STATUS_NOT_FOUND) return status_of(status);
+    if (status != SHOAL_STATUS_OK || detail::to_view(row.key) >= detail::to_view(before)) break;
+    const Object found(row_object(row));
+    if (!found || PyList_Append(rows.get(), found.get()) < 0) return nullptr;
+  }
+  return rows.release();
 }
 
 PyObject* put_row(const shoal_turn& turn, PyObject* arguments) {
@@ -172,6 +194,7 @@ Object make_turn_class() {
       turn_method<set_alarm>("_set_alarm", METH_VARARGS),
       turn_method<accept_input>("_accept", METH_NOARGS),
       turn_method<seek_row>("_row_seek", METH_VARARGS),
+      turn_method<get_rows_between>("_rows_between", METH_VARARGS),
       turn_method<put_row>("_row_put", METH_VARARGS),
       turn_method<with_bytes<&shoal_effects::row_erase>>("_row_erase", METH_O),
       {}};

@@ -1,8 +1,8 @@
 """The base of all collections, each of which is a handle on the rows of its thread's current turn."""
 
 import threading
-from collections.abc import Iterable, Iterator
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, TypeVar
 
 import msgspec
 
@@ -13,6 +13,8 @@ from ._row_keys import KeyCodec, decode_parts
 from ._stored import RowCodec, Unknown, split_unknown
 from ._turn import AFTER, AT_OR_AFTER, BEFORE, EQUAL, PERMANENT, Row, Turn
 from ._versions import Version
+
+T = TypeVar("T")
 
 # Sorts after all keys of a collection.
 END = b"\xff"
@@ -97,7 +99,7 @@ class Collection:
         return self._key_codec.decode(row[0][len(self._prefix) :])
 
     def _label(self, key: bytes) -> str:
-        return f"row {str(decode_parts(key[len(self._prefix) :]))[:100]} of '{self._name}'"
+        return f"row {str(decode_parts(key, self._prefix))[:100]} of '{self._name}'"
 
     def _seek(self, key: bytes, direction: int = EQUAL) -> Row | None:
         row = current_rows().turn._row_seek(key, direction)
@@ -116,22 +118,33 @@ class Collection:
             yield row
             row = self._seek(row[0], AFTER)
 
+    def _between(self, after: bytes, before: bytes) -> list[Row]:
+        """Return the rows between two keys of this collection at once, which is faster than a scan."""
+        rows = current_rows().turn._rows_between(after, before)
+        if isinstance(rows, int):
+            raise refused(rows, f"read '{self._name}'")
+        return rows
+
     def _scan_backwards(self) -> Iterator[Row]:
         key = self._prefix + END
         while row := self._seek(key, BEFORE):
             yield row
             key = row[0]
 
-    def _value_of(self, row: Row) -> Any:
-        key, stored = row
-        values = current_rows().values
-        if key in values:
-            return values[key][1]
+    def _decode(self, row: Row, decode: Callable[[bytes], T]) -> T:
         try:
-            value, encoded, unknown = self._codec.decode(stored)
+            return decode(row[1])
         except DECODE_ERRORS as error:
             advice = "load a module that can read it, or erase the row"
-            raise ValueError(f"{self._label(key)} cannot be decoded: {error}; {advice}") from error.__cause__
+            raise ValueError(
+                f"{self._label(row[0])} cannot be decoded: {error}; {advice}"
+            ) from error.__cause__
+
+    def _value_of(self, row: Row) -> Any:
+        key, values = row[0], current_rows().values
+        if key in values:
+            return values[key][1]
+        value, encoded, unknown = self._decode(row, self._codec.decode)
         if type(value) not in IMMUTABLE:
             values[key] = self, value, encoded, unknown
         return value
@@ -152,7 +165,10 @@ class Collection:
 
     def _write_back(self, turn: Turn, key: bytes, value: object, before: bytes, unknown: Unknown) -> None:
         try:
-            if msgspec.msgpack.encode(data := to_builtins(value)) == before:
+            if self._codec.is_plain(value):
+                if self._codec.encode(value) == before:
+                    return
+            elif msgspec.msgpack.encode(data := to_builtins(value)) == before:
                 # A part may have been replaced by an equal one of another class.
                 return check_round_trip(value, self._codec.convert(data))
         except (*DECODE_ERRORS, TypeError):
@@ -163,12 +179,16 @@ class Collection:
         self, turn: Turn, key: bytes, value: object, unknown: Unknown, expiry: int = PERMANENT
     ) -> bytes:
         """Write a row, and return its plain encoding."""
-        try:
-            stored = self._codec.to_row(encoded := self._codec.checked(value), unknown)
-        except (*DECODE_ERRORS, TypeError, OverflowError) as error:
-            raise TypeError(f"{self._label(key)} cannot be stored: {error}") from error.__cause__
+        encoded, stored = self._checked(key, value, unknown)
         self._store_encoded(turn, key, stored, expiry)
         return encoded
+
+    def _checked(self, key: bytes, value: object, unknown: Unknown) -> tuple[bytes, bytes]:
+        """Return a value's plain encoding, and the bytes to store."""
+        try:
+            return (encoded := self._codec.checked(value)), self._codec.to_row(encoded, unknown)
+        except (*DECODE_ERRORS, TypeError, OverflowError) as error:
+            raise TypeError(f"{self._label(key)} cannot be stored: {error}") from error.__cause__
 
     def _store_encoded(self, turn: Turn, key: bytes, stored: bytes, expiry: int = PERMANENT) -> None:
         if status := turn._row_put(key, stored, expiry):

@@ -33,8 +33,8 @@ class Operator(Collection, ABC):
     _callbacks: dict[str, str]
 
     @abstractmethod
-    def _next_step(self, entity: Any) -> tuple[int, Callable[[], None]] | None:
-        """Return the step that is due next, with its time."""
+    def _take_steps(self, entity: Any) -> None:
+        """Take the steps in the order of their times, for as long as `_may_take` allows it."""
 
     def _mark(self, role: str, method: F) -> F:
         if role in self._callbacks:
@@ -60,13 +60,16 @@ class Operator(Collection, ABC):
             raise refused(status, f"schedule the next result of '{self._name}'")
 
     def _run_due(self, entity: Any) -> None:
-        rows = current_rows()
-        rows.closed.append(self._name)
-        now = rows.turn._times()[1]
-        while step := self._next_step(entity):
-            if step[0] > now or not self._take_budget():
-                return self._set_alarm(max(step[0], now))
-            step[1]()
+        current_rows().closed.append(self._name)
+        self._take_steps(entity)
+
+    def _may_take(self, due_ms: int) -> bool:
+        """Return whether the alarm can take a step with this time. If not, set the next alarm for it."""
+        now = current_rows().turn._times()[1]
+        if due_ms <= now and self._take_budget():
+            return True
+        self._set_alarm(max(due_ms, now))
+        return False
 
     @staticmethod
     def _take_budget() -> bool:

@@ -148,7 +148,7 @@ class Referenced(JoinSide, Generic[V]):
                 position.after = percent_encoded(after[skipped:])
                 return True
             after, count, size = row[0], count + 1, size + len(change) + len(row[0])
-            type_name, join, id, token = decode_parts(after[skipped:])
+            type_name, join, id, token = decode_parts(after, self._prefix)
             if self._answer(type_name, join, encode_id(id), token, change):
                 continue
             self._erase(after)

@@ -1,4 +1,7 @@
-"""The order-preserving encoding of row keys, which sdk/ABI.md specifies."""
+"""The order-preserving encoding of row keys, which sdk/ABI.md specifies.
+
+The bridge has faster versions of `encode_parts` and `decode_parts`. The testkit also runs without it.
+"""
 
 import operator
 import typing
@@ -17,7 +20,10 @@ UINT64 = {"kind": "integer", "min": 0, "max": 2**64 - 1}
 TIME = INT64 | {"unit": "1/1000"}
 
 
-def encode_integer(number: int) -> bytes:
+def _encode_part(part: int | bytes) -> bytes:
+    if isinstance(part, bytes):
+        return b"%c%b\0" % (TEXT_TAG, part.replace(b"\1", b"\1\2").replace(b"\0", b"\1\1"))
+    number = operator.index(part)
     if not -(2**63) <= number < 2**64:
         raise OverflowError("an integer in a key must fit into 64 bits")
     size = ((number if number >= 0 else ~number).bit_length() + 7) // 8
@@ -25,31 +31,44 @@ def encode_integer(number: int) -> bytes:
     return (tag << 8 * size | number % (1 << 8 * size)).to_bytes(size + 1)
 
 
-def encode_part(kind: type, part: Any) -> bytes:
+def _encode_parts(prefix: bytes, parts: tuple[int | bytes, ...], /) -> bytes:
+    """Return the prefix, followed by the encoded parts."""
+    return prefix + b"".join(map(_encode_part, parts))
+
+
+def _decode_parts(key: bytes, prefix: bytes = b"", /) -> list[Any]:
+    """Return the strings and integers that follow the prefix in a key of any type. Raises ValueError."""
+    parts: list[Any] = []
+    data = key[len(prefix) :]
+    while data:
+        part: int | bytes
+        if (tag := data[0]) == TEXT_TAG:
+            part = data[1:].partition(b"\0")[0].replace(b"\1\1", b"\0").replace(b"\1\2", b"\1")
+        else:
+            size = min(tag - ZERO_TAG if tag >= ZERO_TAG else ZERO_TAG - 1 - tag, 8)
+            part = max(int.from_bytes(data[1 : size + 1]) - ((tag < ZERO_TAG) << 8 * size), -(2**63))
+        if not data.startswith(encoded := _encode_part(part)):
+            raise ValueError("the row's key is malformed")
+        parts.append(decode_text(part) if isinstance(part, bytes) else part)
+        data = data[len(encoded) :]
+    return parts
+
+
+try:
+    from ._bridge import decode_parts as decode_parts
+    from ._bridge import encode_parts as encode_parts
+except ImportError:
+    decode_parts, encode_parts = _decode_parts, _encode_parts
+
+
+def _to_part(kind: type, part: Any) -> int | bytes:
     if kind is not str:
         if isinstance(part, datetime) and part.tzinfo is None:
             raise TypeError(f"the key has no time zone: {ADD_ZONE}")
-        return encode_integer(to_ms(part) if kind is datetime else operator.index(part))
+        return to_ms(part) if kind is datetime else operator.index(part)
     if not isinstance(part, str):
         raise TypeError(f"the key must be a str, not {type(part).__name__}")
-    return b"%c%b\0" % (TEXT_TAG, encode_id(part).replace(b"\1", b"\1\2").replace(b"\0", b"\1\1"))
-
-
-def decode_parts(data: bytes) -> list[Any]:
-    """Return the strings and integers of a key of any type. Raises ValueError."""
-    parts: list[Any] = []
-    while data:
-        tag = data[0]
-        if tag == TEXT_TAG:
-            size = data.index(0)
-            parts.append(decode_text(data[1:size].replace(b"\1\1", b"\0").replace(b"\1\2", b"\1")))
-        else:
-            size = tag - ZERO_TAG if tag >= ZERO_TAG else ZERO_TAG - 1 - tag
-            if size > 8 or size >= len(data):
-                raise ValueError("the row's key is malformed")
-            parts.append(int.from_bytes(data[1 : size + 1]) - ((tag < ZERO_TAG) << 8 * size))
-        data = data[size + 1 :]
-    return parts
+    return encode_id(part)
 
 
 class KeyCodec:
@@ -62,10 +81,10 @@ class KeyCodec:
 
     def encode(self, key: Any) -> bytes:
         if not self.is_tuple:
-            return encode_part(self.kinds[0], key)
+            return encode_parts(b"", (_to_part(self.kinds[0], key),))
         if not isinstance(key, tuple | list) or len(key) != len(self.kinds):
             raise TypeError(f"the key must be a tuple of {len(self.kinds)} parts")
-        return b"".join(map(encode_part, self.kinds, key))
+        return encode_parts(b"", tuple(map(_to_part, self.kinds, key)))
 
     def decode(self, data: bytes) -> Any:
         parts = decode_parts(data)

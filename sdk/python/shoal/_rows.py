@@ -6,7 +6,7 @@ from typing import Any, Generic, TypeVar, cast
 
 from ._collection import END, Collection, current_rows
 from ._operator import whole_ms
-from ._row_keys import decode_parts, encode_integer
+from ._row_keys import decode_parts
 from ._stored import EmptyCodec
 from ._turn import AT_OR_AFTER, BEFORE, Row
 from ._versions import Version
@@ -198,8 +198,7 @@ class Deque(Collection, Generic[V]):
         first, last = self._first(), self._seek(self._prefix + END, BEFORE)
         if not first or not last:
             return range(0)
-        skipped = len(self._prefix)
-        front, back = decode_parts(first[0][skipped:] + last[0][skipped:])
+        (front,), (back,) = decode_parts(first[0], self._prefix), decode_parts(last[0], self._prefix)
         return range(front, back + 1)
 
     def _row_at(self, index: int) -> Row:
@@ -209,10 +208,10 @@ class Deque(Collection, Generic[V]):
         raise IndexError(f"the deque '{self._name}' has no element {index}")
 
     def _add(self, position: int, value: V, nearest_first: range) -> None:
-        self._put(self._prefix + encode_integer(position), value)
+        self._put(self._row_key(position), value)
         if self.maxlen:
             for excess in reversed(nearest_first[self.maxlen - 1 :]):
-                self._erase(self._prefix + encode_integer(excess))
+                self._erase(self._row_key(excess))
 
     def _take(self, index: int) -> V:
         row = self._row_at(index)

@@ -151,6 +151,12 @@ class SimulatedTurn(Context[Any]):
             at += -1 if direction == BEFORE else 1
         return Status.NOT_FOUND
 
+    def _rows_between(self, after: bytes, before: bytes) -> list[Row] | int:
+        rows = []
+        while isinstance(row := self._row_seek(after, AFTER), tuple) and (after := row[0]) < before:
+            rows.append(row)
+        return rows
+
     def _row_put(self, key: bytes, value: bytes, expires_ms: int) -> int:
         if len(key) > KEY_BYTES_MAX:
             return Status.TOO_LARGE

@@ -3,25 +3,28 @@
 The C++ SDK's detail/window_panes.hpp explains panes, bookmarks and shifts. This file follows it.
 """
 
+import contextlib
 import functools
 import operator
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from datetime import datetime, timedelta
-from typing import Any, Generic, NamedTuple, TypeVar, cast
+from typing import Any, Generic, TypeVar, cast
 
 import msgspec
 
-from ._codec import from_ms, to_builtins
+from ._codec import DECODE_ERRORS, from_ms, to_builtins
 from ._collection import current_rows
 from ._operator import F, Operator, whole_ms
-from ._row_keys import decode_parts, encode_integer
+from ._row_keys import decode_parts, encode_parts
+from ._stored import RowCodec
 from ._turn import AFTER, AT_OR_AFTER, BEFORE, Row
 from ._versions import Version
 
 V = TypeVar("V")
 
 STEPS_MAX = 20_000  # of one window
+NO_TIME = -(2**63)
 
 
 class Window(msgspec.Struct, frozen=True):
@@ -31,7 +34,7 @@ class Window(msgspec.Struct, frozen=True):
     end: datetime
 
 
-class Grid(NamedTuple):
+class Grid(msgspec.Struct):
     """Windows of length `size` start at `offset` plus multiples of `step`. Sessions have only a `size`."""
 
     size: int
@@ -50,7 +53,7 @@ class Grid(NamedTuple):
         return time - (time - self.offset) % self.step
 
 
-class Pane(NamedTuple):
+class Pane(msgspec.Struct):
     start: int
     end: int
     grid: Grid
@@ -79,7 +82,7 @@ class Pane(NamedTuple):
         return self.start != self.end and not is_shifted_out
 
 
-class Open(NamedTuple):
+class Open(msgspec.Struct):
     """An open window, with its first pane."""
 
     start: int
@@ -90,7 +93,7 @@ class Open(NamedTuple):
         return Window(from_ms(self.start), from_ms(self.end))
 
 
-class Input(NamedTuple):
+class Input(msgspec.Struct):
     """The pane and the row's key of a turn's input, and the sessions that it has replaced."""
 
     pane: Pane
@@ -154,12 +157,13 @@ class Windows(Operator, Generic[V]):
         elif every and gap is None and timedelta(0) < every <= (size or every) <= STEPS_MAX * every:
             step = whole_ms(every, "every")
             self._grid = Grid(whole_ms(size or every, "size"), step, whole_ms(offset, "offset") % step)
-            self._kind = "Windows(size {} ms, step {} ms, offset {} ms)".format(*self._grid)
+            self._kind = f"Windows(size {self._grid.size} ms, step {step} ms, offset {self._grid.offset} ms)"
         else:
             raise ValueError(
                 "windows need a positive `gap`, or a positive `every` and a `size` of 1 to 20,000 times that"
             )
         self._value_type, self._callbacks = value, {}
+        self._list_codec = RowCodec(cast(Any, list)[value], "a value of a Windows")
         empty = self._new_value()  # refuses a field without a default
         self._merge: Any = _merge_function(empty, merge)
         if self._grid.size != self._grid.step and not self._merge:
@@ -210,7 +214,7 @@ class Windows(Operator, Generic[V]):
         for pane in self._panes_from(self._first()):
             window = self._window_at(pane)
             while window:
-                if values := self._values_in(window):
+                if values := self._values_in(window)[0]:
                     yield window.bounds(), functools.reduce(self._merge, values)
                 start = window.start + pane.grid.step
                 window = pane.window(start) if pane.grid.overlaps and start <= pane.start else None
@@ -221,7 +225,7 @@ class Windows(Operator, Generic[V]):
         return cast(V, self._codec.convert(to_builtins(self._value_type())))
 
     def _pane_of(self, row: Row) -> Pane:
-        start, end, size, step, offset = decode_parts(row[0][len(self._prefix) :])
+        start, end, size, step, offset = decode_parts(row[0], self._prefix)
         shift = offset - offset % step if step else offset
         return Pane(start, end, Grid(size, step, offset - shift), shift, row)
 
@@ -231,7 +235,7 @@ class Windows(Operator, Generic[V]):
 
     def _pane_key(self, pane: Pane) -> bytes:
         parts = pane.start, pane.end, pane.grid.size, pane.grid.step, pane.grid.offset + pane.shift
-        return self._prefix + b"".join(map(encode_integer, parts))
+        return encode_parts(self._prefix, parts)
 
     def _panes_from(self, row: Row | None, direction: int = AFTER) -> Iterator[Pane]:
         while row:
@@ -239,7 +243,7 @@ class Windows(Operator, Generic[V]):
             row = self._seek(row[0], direction)
 
     def _panes_before(self, start: int) -> Iterator[Pane]:
-        return self._panes_from(self._seek(self._prefix + encode_integer(start), BEFORE), BEFORE)
+        return self._panes_from(self._seek(encode_parts(self._prefix, (start,)), BEFORE), BEFORE)
 
     def _sessions_before(self, start: int) -> Iterator[Pane]:
         return (pane for pane in self._panes_before(start) if pane.grid.is_session)
@@ -253,22 +257,42 @@ class Windows(Operator, Generic[V]):
             if not window.first.grid.overlaps:
                 return
 
-    def _values_in(self, window: Open) -> list[Any]:
-        """Return the parts of a window's value. Those of a hopping window are copies."""
-        if not window.first.grid.overlaps:
-            return [self._value_of(window.first.row)]
+    def _values_in(self, window: Open) -> tuple[list[Any], bool]:
+        """Return the parts of a window's value. Those of a hopping window are copies.
+
+        The flag says that it is one, and that no pane of another shape lies between its first and its end.
+        """
+        first, grid = window.first, window.first.grid
+        if not grid.overlaps:
+            return [self._value_of(first.row)], False
         if not self._merge:
             raise TypeError(
                 f"'{self._name}' has open hopping windows, and needs `merge` until they have closed"
             )
-        return [self._copy_of(pane.row) for pane in self._panes_in(window) if pane.counts_in(window)]
+        rows, has_one_shape, prefix = [first.row] * first.counts_in(window), True, self._prefix
+        for row in self._between(first.row[0], encode_parts(prefix, (window.end,))):
+            start, end, size, step, offset = decode_parts(row[0], prefix)
+            if size != grid.size or step != grid.step or offset != grid.offset or start == end:
+                pane = self._pane_of(row)
+                has_one_shape &= pane.grid == grid
+                if pane.grid != grid or not pane.counts_in(window):
+                    continue
+            rows.append(row)
+        return self._copies_of(rows), has_one_shape
 
-    def _copy_of(self, row: Row) -> Any:
-        if held := current_rows().values.get(row[0]):
-            return self._codec.convert(to_builtins(held[1]))
-        value = self._value_of(row)
-        current_rows().values.pop(row[0], None)
-        return value
+    def _copies_of(self, rows: list[Row]) -> list[Any]:
+        values, held = None, current_rows().values
+        if self._codec.versions.current == 1:
+            # One list is decoded several times as fast as its elements, but cannot have unknown fields.
+            with contextlib.suppress(*DECODE_ERRORS):
+                values = self._list_codec.decode_plain(
+                    msgspec.msgpack.encode([msgspec.Raw(row[1]) for row in rows])
+                )[0]
+        values = values or [self._decode(row, self._codec.decode)[0] for row in rows]
+        for index, (key, _) in enumerate(rows) if held else ():
+            if key in held:
+                values[index] = self._codec.convert(to_builtins(held[key][1]))
+        return values
 
     def _window_at(self, pane: Pane) -> Open | None:
         """Return the earliest open window whose first pane this is."""
@@ -330,14 +354,11 @@ class Windows(Operator, Generic[V]):
         start = grid.floor(time)
         cut = start + grid.size % grid.step
         pane = Pane(start, cut, grid) if time < cut else Pane(cut, start + grid.step, grid)
-        if pane.due() >= watermark:
+        if time >= watermark or pane.due() >= watermark:
             return pane
         first_open = grid.floor(watermark - grid.size) + grid.step
-        return (
-            pane._replace(shift=first_open - pane.first_start())
-            if grid.overlaps and first_open <= time
-            else None
-        )
+        pane.shift = first_open - pane.first_start()
+        return pane if grid.overlaps and first_open <= time else None
 
     def _join_sessions(self, own: Pane) -> Input | None:
         """Merge the input's session with the stored ones that it overlaps, if any."""
@@ -376,37 +397,51 @@ class Windows(Operator, Generic[V]):
             value = self._value_of(cast(Row, self._seek(input.key)))
             return self._call(entity, "changed", pane.window().bounds(), value)
         for start in range(pane.first_start() + pane.shift, pane.start + 1, grid.step):
-            panes = self._panes_from(self._seek(self._prefix + encode_integer(start), AT_OR_AFTER))
+            panes = self._panes_from(self._seek(encode_parts(self._prefix, (start,)), AT_OR_AFTER))
             window = next(one for one in panes if one.grid == grid).window(start)
             self._call(
-                entity, "changed", window.bounds(), functools.reduce(self._merge, self._values_in(window))
+                entity, "changed", window.bounds(), functools.reduce(self._merge, self._values_in(window)[0])
             )
 
     # Results.
 
-    def _next_step(self, entity: Any) -> tuple[int, Callable[[], None]] | None:
-        """Find a window that is due, or else the next one. After a change of shape, it may not be first."""
-        now, best = current_rows().turn._times()[1], None
-        for pane in self._panes_from(self._first()):
-            if best and pane.start >= best.end:
-                break
-            if best and pane.grid.overlaps and pane.grid == best.first.grid:
-                continue
-            window = self._window_at(pane)
-            if window and (not best or window.end < best.end):
-                best = window
-            if best and best.end - 1 <= now:
-                break
-        return best and (best.end - 1, functools.partial(self._close, entity, best))
+    def _take_steps(self, entity: Any) -> None:
+        one_shape_until = NO_TIME
+        while first := self._first():
+            window = self._window_to_close(first, one_shape_until)
+            if not self._may_take(window.end - 1):
+                return
+            has_one_shape = self._close(entity, window) and window.first.row is first
+            one_shape_until = window.end if has_one_shape else NO_TIME
 
-    def _close(self, entity: Any, window: Open) -> None:
+    def _window_to_close(self, first: Row, one_shape_until: int) -> Open:
+        """Find a window that is due, or else the next one. After a change of shape, it may not be first.
+
+        All panes that start before `one_shape_until` must have the same hopping shape.
+        """
+        now, best = current_rows().turn._times()[1], self._pane_of(first).window()
+        if best.end - 1 <= now:
+            return best
+        after = max(first[0], encode_parts(self._prefix, (one_shape_until,)))
+        for pane in self._panes_from(self._seek(after, AFTER)):
+            if pane.start >= best.end or best.end - 1 <= now:
+                break
+            is_later = pane.grid.overlaps and pane.grid == best.first.grid
+            if not is_later and (window := self._window_at(pane)) and window.end < best.end:
+                best = window
+        return best
+
+    def _close(self, entity: Any, window: Open) -> bool:
+        """Return the flag of `_values_in`."""
         self._count(window.first.row)
-        values, grid = self._values_in(window), window.first.grid
+        (values, has_one_shape), grid = self._values_in(window), window.first.grid
         following = window.start + grid.step if grid.overlaps else window.end
         for pane in self._panes_in(window):
             if pane.start >= following:
-                self._put(self._pane_key(Pane(following, following, grid)), self._new_value())  # the bookmark
+                bookmark = self._pane_key(Pane(following, following, grid))
+                self._store(current_rows().turn, bookmark, self._new_value(), {})
                 break
             self._erase(pane.row[0])
         if values:
             self._call(entity, "closed", window.bounds(), functools.reduce(self._merge, values))
+        return has_one_shape

@@ -3,12 +3,16 @@ input and watermarks, compared with a calculation over all input."""
 
 import collections
 import dataclasses
+import functools
+import operator
 import random
 from datetime import UTC, datetime, timedelta
 
+import msgspec
 import pytest
 import shoal
 from shoal._codec import MS, from_ms, to_ms
+from shoal._simulated_turn import SimulatedTurn
 
 
 def feed(kit, to, seed, behind=0, count=80):
@@ -249,6 +253,103 @@ def test_the_result_of_merge_counts(kit_of):
     assert totals() == [1, 2, 1]
     with pytest.raises(TypeError, match="must return"):
         totals(merge=lambda *_: None)
+
+
+def test_a_long_hopping_window_reads_each_pane_once_and_merges_them_in_order(kit_of, monkeypatch):
+    class Meter(shoal.Entity):
+        windows = shoal.Windows(float, size=50 * MS, every=MS)
+
+        @shoal.handler
+        def item(self, ctx, amount: float):
+            self.windows.current += amount
+
+        @windows.closed
+        def report(self, ctx, window, total):
+            ctx.emit("out", total)
+
+    kit, amounts = kit_of(Meter), [(-3.7) ** (index % 23) for index in range(60)]
+    for time, amount in enumerate(amounts, 230):  # the size of a time's encoding changes at 256
+        kit.send(Meter.item, "a", amount, timestamp=from_ms(time))
+    seeks, seek = [], SimulatedTurn._row_seek
+    monkeypatch.setattr(SimulatedTurn, "_row_seek", lambda *given: seeks.append(1) or seek(*given))
+    kit.close_windows()
+    wanted = [functools.reduce(operator.add, amounts[max(end - 50, 0) : end]) for end in range(1, 110)]
+    assert [total for _, total in kit.emitted["out"]] == wanted
+    assert len(seeks) < 50 * len(amounts) + 15 * len(wanted)
+
+
+def test_rows_of_other_versions_are_merged_and_moved(kit_of):
+    """The fields that this version lacks are kept, and a row that it cannot read is named."""
+
+    class Meter(shoal.Entity):
+        windows = shoal.Windows(Tally, size=2 * MS, every=MS)
+        older = shoal.Windows(
+            int, size=2 * MS, every=MS, older=[shoal.Version(1, int, migrate=lambda count: 10 * count)]
+        )
+        join = shoal.Join(Tally, int, after=9 * MS)
+
+        @shoal.handler
+        def item(self, ctx, is_left: bool):
+            self.windows.current.count += 1
+            self.older.current += 1
+            self.join.add_left(Tally(7)) if is_left else self.join.add_right(8)
+
+        @windows.closed
+        def report(self, ctx, window, tally):
+            ctx.emit("windows", tally.count)
+
+        @older.closed
+        def report_older(self, ctx, window, count):
+            ctx.emit("older", count)
+
+        @join.matched
+        def both(self, ctx, left, right):
+            ctx.emit("join", [left.count, right])
+
+    def kit_with(**values):
+        kit = kit_of(Meter)
+        for time in (11, 10):
+            kit.send(Meter.item, "a", time == 10, timestamp=from_ms(time))
+        rows = kit._stored["meter", b"a"].rows
+        for name, value in values.items():
+            at = next(at for at, row in enumerate(rows) if row[0].startswith(name.encode()))
+            rows[at] = rows[at][0], msgspec.msgpack.encode(value)
+        return kit
+
+    newer = {"left": {"count": 7, "new": 1}, "right": None, "matched": False, "next": None, "new": 2}
+    kit = kit_with(windows={"count": 5, "new": 1}, older=3, join=newer)
+    kit.advance_watermark(13)
+    assert [[value for _, value in kit.emitted[name]] for name in ("windows", "older", "join")] == [
+        [5, 6, 1],
+        [30, 31, 1],
+        [[7, 8]],
+    ]
+    assert [msgspec.msgpack.decode(row[1]) for row in kit._stored["meter", b"a"].rows] == [
+        newer | {"matched": True}
+    ]
+    for name, value in (("windows", {"count": ""}), ("join", []), ("join", {"left": {"count": ""}})):
+        with pytest.raises(ValueError, match=rf"row \[.*\] of '{name}' cannot be decoded"):
+            kit_with(**{name: value}).close_windows()
+
+
+def test_a_join_refuses_a_wrong_item_before_it_changes_anything(kit_of):
+    class Pairs(shoal.Entity):
+        join = shoal.Join(Tally, str)
+
+        @shoal.handler
+        def item(self, ctx):
+            with pytest.raises(TypeError, match="of 'join' cannot be stored"):
+                self.join.add_left(Tally(0.5))
+            with pytest.raises(ValueError, match="over 200,000 bytes"):
+                self.join.add_right("x" * 200_000)
+
+        @join.matched
+        def both(self, ctx, left, right):
+            pass
+
+    kit = kit_of(Pairs)
+    kit.send(Pairs.item, "a", timestamp=from_ms(1))
+    assert not kit.rows(Pairs.join, "a") and kit._stored["pairs", b"a"].alarm_ms is None
 
 
 def test_an_alarm_and_a_timestamp(kit_of):

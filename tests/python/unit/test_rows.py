@@ -2,11 +2,16 @@
 random operations on both, in many turns."""
 
 import collections
+import os
+import pathlib
 import random
+import subprocess
+import sys
 from dataclasses import dataclass
 
 import pytest
 import shoal
+from shoal import _bridge, _row_keys
 from shoal._codec import MS, from_ms
 from shoal._row_keys import KeyCodec, decode_parts
 
@@ -176,6 +181,55 @@ def test_random_bytes_are_a_key_or_an_error():
         except ValueError:
             continue
         assert decode_parts(KeyCodec(tuple[str, int]).encode(key)) == list(key)
+
+
+def test_the_bridge_encodes_and_decodes_keys_as_python_does():
+    def both(name, *arguments):
+        results = []
+        for function in (getattr(_bridge, name), getattr(_row_keys, f"_{name}")):
+            try:
+                results.append(function(*arguments))
+            except Exception as error:
+                results.append((type(error), str(error)))
+        assert results[0] == results[1], arguments
+        return results[0]
+
+    assert (_row_keys.encode_parts, _row_keys.decode_parts) == (_bridge.encode_parts, _bridge.decode_parts)
+    chance, refused = random.Random(1), collections.Counter()
+    numbers = [sign * 2**bit + near for sign in (1, -1) for bit in range(66) for near in (-1, 0, 1)]
+    texts = [b"", b"\0", b"\1", b"\0\2", b"\1\1\2\0", "é".encode(), b"\xc3", b"\xed\xa0\x80", b"x" * 2000]
+    for part in [*numbers, *texts * 20, True, 1.0, "1", None, bytearray(1)]:
+        key = both("encode_parts", b"name\0", (part, chance.choice(numbers[:100] + texts)))
+        if not isinstance(key, bytes):
+            refused[key[0]] += 1
+            continue
+        text = part.decode(errors="surrogateescape") if isinstance(part, bytes) else part
+        assert both("decode_parts", key, b"name\0")[0] == text
+        for at in range(4, min(len(key), 15)):
+            both("decode_parts", key[:at], b"name\0")
+            for byte in b"\0\1\2\3\x16\x17\x1f\x20\x28\x29\x7f\xff":
+                result = both("decode_parts", key[:at] + bytes([byte]) + key[at + 1 :], b"name\0")
+                refused[ValueError] += isinstance(result, tuple)
+    assert refused[OverflowError] == 12 and refused[TypeError] == 4 and refused[ValueError] > 1000
+
+
+def test_the_testkit_needs_no_bridge():
+    code = """
+import sys, datetime, shoal, shoal.testing
+class Meter(shoal.Entity):
+    sums = shoal.Windows(int, every=datetime.timedelta(1), size=datetime.timedelta(2))
+    @shoal.handler
+    def add(self, ctx): self.sums.current += 1
+    @sums.closed
+    def report(self, ctx, window, count): print(window.start.day, count)
+kit = shoal.testing.Kit(sys.modules[__name__])
+for day in (5, 6): kit.send(Meter.add, "a", timestamp=datetime.datetime(2030, 1, day, tzinfo=datetime.UTC))
+kit.close_windows()
+assert "shoal._bridge" not in sys.modules
+"""
+    sources = {"PYTHONPATH": str(pathlib.Path(__file__).parents[3] / "sdk/python")}
+    output = subprocess.check_output([sys.executable, "-B", "-c", code], env=os.environ | sources, text=True)
+    assert output == "4 1\n5 2\n6 1\n"
 
 
 @dataclass

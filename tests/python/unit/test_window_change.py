@@ -6,7 +6,7 @@ import random
 import pytest
 import shoal
 from shoal._codec import MS, from_ms, to_ms
-from shoal._row_keys import encode_integer
+from shoal._row_keys import encode_parts
 
 
 def version(size, offset, reported):
@@ -69,11 +69,41 @@ def test_windows_match_a_model(kit_of, seed):
     assert len(reported["second"]) + len(kit.late) == 60
 
 
+@pytest.mark.parametrize("seed", range(20))
+def test_hopping_windows_of_several_shapes_close_on_time(kit_of, seed):
+    def version(size, step):
+        class Meter(shoal.Entity):
+            windows = shoal.Windows(list[int], size=size * MS, every=step * MS)
+
+            @shoal.handler
+            def item(self, ctx, time: int):
+                self.windows.current.append(time)
+
+            @windows.closed
+            def report(self, ctx, window, times):
+                assert ctx.event_time == window.end - MS
+                assert all(window.start <= from_ms(time) < window.end for time in times)
+                reported.update(times)
+
+        return Meter
+
+    below, reported, sent = random.Random(seed).randrange, set(), set()
+    classes = [version(6 + below(60), 1 + below(6)) for _ in range(3)]
+    kit = kit_of(classes[0])
+    for watermark in range(200, 320, 3):
+        kit._types = kit_of(cls := classes[below(3)])._types
+        kit.advance_watermark(watermark)
+        sent.add(time := watermark + below(80))
+        kit.send(cls.item, "a", time, timestamp=from_ms(time))
+    kit.close_windows()
+    assert reported == sent and not kit.rows(cls.windows, "a")
+
+
 def test_sessions_and_hopping_windows_of_a_former_version_close(kit_of):
     def kit_with(*parts):
         kit = kit_of(meter)
         kit.send(meter.item, "a", 1, timestamp=from_ms(0))
-        kit._stored["meter", b"a"].rows.append((b"first\0" + b"".join(map(encode_integer, parts)), b"\x91\2"))
+        kit._stored["meter", b"a"].rows.append((encode_parts(b"first\0", parts), b"\x91\2"))
         return kit
 
     reported = {"first": [], "second": []}
