@@ -13,20 +13,23 @@ constexpr std::int64_t sleep_ms_max = 3'600'000;
 
 bool has_tick_work(Shard& shard, std::int64_t steady_ms) {
   ShardTells& tells = shard.tells();
-  return !shard.may<Work::reliable_tell>() || !shard.may<Work::consumed_record>() ||
-         shard.breaker().is_tripped(steady_ms) || !shard.guard().parked().empty() ||
-         shard.retrying().count > 0 || !shard.input_skips().waiting.stashes().empty() ||
-         !shard.unrecovered().all().empty() || shard.unrecovered().needs_whole_log() ||
-         tells.windows().size() > 0 || tells.windows().has_urgent_notes() ||
-         tells.arrivals().has_waiting_senders() || !tells.forwards().all().empty();
+  const Blockers blockers = shard.blockers<Work::reliable_tell>() | shard.blockers<Work::consumed_record>();
+  return !blockers.without({Blocker::recovering}).empty() || shard.breaker().is_tripped(steady_ms) ||
+         !shard.guard().parked().empty() || shard.retrying().count > 0 ||
+         !shard.input_skips().waiting.stashes().empty() || !shard.unrecovered().all().empty() ||
+         shard.unrecovered().needs_whole_log() || tells.windows().size() > 0 ||
+         tells.windows().has_urgent_notes() || tells.arrivals().has_waiting_senders() ||
+         !tells.forwards().all().empty();
 }
 
-bool has_durable_tick_work(Shard& shard) {
+// A shard that is opening needs no ticks, because each of its steps begins with a result of its log.
+bool has_durable_tick_work(LaneContext& ctx, Shard& shard) {
   ShardJournal& log = *shard.journal();
-  return !log.is_open() || log.committed() < log.needed() || !log.held().parts.empty() ||
-         log.positions().has_unlogged() || log.annotations().has_unlogged() || log.asks().size() > 0 ||
-         log.emits().awaits_reports() || !log.emits().refused().all().empty() ||
-         !log.transactions().stall().empty() ||
+  const bool is_opening = log.phase() == ShardJournal::Phase::claiming || log.is_recovering();
+  return (!log.is_open() && (!is_opening || ctx.shards.durable(shard).is_damaged)) ||
+         log.committed() < log.needed() || !log.held().parts.empty() || log.positions().has_unlogged() ||
+         log.annotations().has_unlogged() || log.asks().size() > 0 || log.emits().awaits_reports() ||
+         !log.emits().refused().all().empty() || !log.transactions().stall().empty() ||
          (log.transactions().is_on() && !log.emits().is_done_noted()) ||
          log.crashes().trace().note().is_watched || shard.guard().is_traced() || log.rows().has_work() ||
          log.checkpoint().is_due() || log.checkpoint().is_under_way() ||
@@ -36,9 +39,9 @@ bool has_durable_tick_work(Shard& shard) {
 
 }  // namespace
 
-std::int64_t idle_until_ms(const LaneContext& ctx, Shard& shard, std::int64_t unix_ms) {
+std::int64_t idle_until_ms(LaneContext& ctx, Shard& shard, std::int64_t unix_ms) {
   if (has_tick_work(shard, unix_ms - ctx.wall_clock_ahead_ns / ns_per_ms)) return 0;
-  if (shard.is_durable() && has_durable_tick_work(shard)) return 0;
+  if (shard.is_durable() && has_durable_tick_work(ctx, shard)) return 0;
   const std::int64_t until_ms = unix_ms + std::min({shard.passivation().pause_max_ms(),
                                                     shard.requests().window().ms_to_expiry(), sleep_ms_max});
   if (!shard.is_durable()) return until_ms;

@@ -62,7 +62,7 @@ void LaneType::wake(ShardId shard) const {
   if (wake_ms[shard.value] <= unused) return;
   wake_ms[shard.value] = unused;
   awake.insert(shard);
-  set_time(*shards[shard.value], ticked_ns);
+  if (shards[shard.value]->is_open()) set_time(*shards[shard.value], ticked_ns);
 }
 
 LaneType& ShardTable::add_type(TypePlan plan) {

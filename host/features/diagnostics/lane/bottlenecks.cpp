@@ -63,15 +63,16 @@ void publish_sizes(const LaneType& type) {
 void publish_recoveries(LaneContext& ctx, const LaneType& type) {
   std::uint64_t shards = 0;
   double unread = 0;
-  type.for_each_awake([&](Shard& shard) {
-    if (!shard.is_durable()) return;
-    const LogOwnership& log = shard.journal()->log_ownership();
+  for (const auto& shard : type.shards) {  // those that are opening may be asleep
+    if (type.plan.counters->shards_closed == 0) break;
+    if (shard == nullptr || !shard->is_durable()) continue;
+    const LogOwnership& log = shard->journal()->log_ownership();
     const bool is_claiming =
-        log.phase() == LogOwnership::Phase::claiming && ctx.shards.durable(shard).claims_failed == 0;
-    if (!is_claiming && log.phase() != LogOwnership::Phase::recovering) return;
+        log.phase() == LogOwnership::Phase::claiming && ctx.shards.durable(*shard).claims_failed == 0;
+    if (!is_claiming && log.phase() != LogOwnership::Phase::recovering) continue;
     ++shards;
     unread += log.unread_share();
-  });
+  }
   type.plan.counters->unreplayed_millionths = static_cast<std::uint64_t>(unread * 1e6);
   type.plan.counters->shards_recovering = shards;
 }
