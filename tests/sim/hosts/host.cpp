@@ -5,6 +5,7 @@
 #include "host/engine/messages/hosts.hpp"
 #include "host/features/lane_parts.hpp"
 #include "shoal/base/assert.hpp"
+#include "tests/sim/lanes/sleeping_shards.hpp"
 
 namespace shoal::sim::hosts {
 
@@ -107,6 +108,7 @@ std::unique_ptr<engine::Lane> Host::make_lane(std::uint32_t index,
   };
   options.random_seed = around_.chance.below(UINT32_MAX);
   options.host_number = uid_.value;
+  let_shards_sleep(options, options.random_seed);
   options.tell_hold = milliseconds(tell_hold_ms);
   options.on_issue = [this](const engine::PartitionEvent& issue) { on_lane_event(issue); };
   options.lease = milliseconds(500);
@@ -389,6 +391,7 @@ void Host::step_lane(std::uint32_t index) {
   if (now_ms() >= stalled_until_ms(index)) {
     const std::uint32_t idle_rounds = state.idle_rounds;
     lane.run_once();
+    if (const std::string why = sleeper_with_work(lane); !why.empty()) around_.oracle.breach(why);
     has_worked = state.idle_rounds == idle_rounds;
   }
   if (around_.plan.workload == Workload::floods) {

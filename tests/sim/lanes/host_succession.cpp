@@ -1,10 +1,12 @@
 #include "tests/sim/lanes/host_succession.hpp"
 
+#include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 
 #include "host/features/lane_parts.hpp"
+#include "tests/sim/lanes/sleeping_shards.hpp"
 
 namespace shoal::sim {
 
@@ -51,6 +53,7 @@ void HostSuccession::make_lane(engine::Lane::Options options) {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
   };
   options.host_number = ++process_;
+  let_shards_sleep(options, process_);
   options.lease = std::chrono::milliseconds(5);
   options.clock.context = this;
   options.clock.wall =
@@ -63,6 +66,11 @@ void HostSuccession::make_lane(engine::Lane::Options options) {
   lane_ = engine::make_lane(std::move(options));
   lane_->use_log(std::make_unique<engine::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
+}
+
+void HostSuccession::run_round() {
+  lane_->run_once();
+  EXPECT_EQ(sleeper_with_work(*lane_), "");
 }
 
 void HostSuccession::end_host() {

@@ -41,6 +41,7 @@ class HostSuccession {
   virtual void start_host() = 0;
   // Adds the clock, Kafka and the log to the options.
   void make_lane(engine::Lane::Options options);
+  void run_round();
   void end_host();
   bool put(engine::Message& message);
   // Runs until the reply arrives, and returns its body or its error.

@@ -6,6 +6,7 @@
 #include "host/features/lane_parts.hpp"
 #include "host/features/repair/lane/edit_run.hpp"
 #include "shoal/base/bytes.hpp"
+#include "tests/sim/lanes/sleeping_shards.hpp"
 
 namespace shoal::sim {
 
@@ -132,7 +133,10 @@ void LaneWorld::Host::pause(Pause what, std::int64_t until_ns) {
 void LaneWorld::Host::run_lane_fiber() {
   is_in_lane_ = true;
   bool goes_on = true;
-  while (goes_on && !is_dead_) goes_on = lane_->run_once();
+  while (goes_on && !is_dead_) {
+    goes_on = lane_->run_once();
+    if (const std::string why = sleeper_with_work(*lane_); !why.empty()) world_.oracle_.breach(why);
+  }
   if (goes_on) lane_->run_once();  // which tells it that it has lost everything
   is_in_lane_ = false;
   has_lane_ended_ = true;
@@ -206,6 +210,7 @@ void LaneWorld::Host::make_lane() {
   options.make_reader = [this](const engine::SourcePlan& source) { return make_reader(source.type); };
   options.random_seed = world_.ids_();
   options.host_number = world_.ids_();
+  let_shards_sleep(options, options.host_number);
   options.on_issue = [this](const engine::PartitionEvent& issue) {
     world_.trace(number_, "trouble with " + issue.topic + ": " + issue.reason);
     if (issue.reason == lost_log && world_.is_disk_sound_)

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "tests/sim/lanes/lane_scenarios.hpp"
+#include "tests/sim/lanes/sleeping_shards.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
@@ -32,6 +33,7 @@ TEST(LaneWorld, HoldsOverManySeeds) {
   EXPECT_GT(all.answers, 30 * lane_seeds_of_a_run());
   EXPECT_GT(all.emits, 5 * lane_seeds_of_a_run());
   EXPECT_GT(all.hosts, 3 * lane_seeds_of_a_run());
+  EXPECT_GT(sleepers_checked, lane_seeds_of_a_run());
 }
 
 TEST(LaneWorld, HoldsWhileShardsCloseAndOpen) {

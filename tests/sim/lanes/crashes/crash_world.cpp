@@ -8,6 +8,7 @@
 #include "host/engine/messages/stored_message.hpp"
 #include "host/engine/turns/turn_identity.hpp"
 #include "host/features/lane_parts.hpp"
+#include "tests/sim/lanes/sleeping_shards.hpp"
 
 namespace shoal::sim::crashes {
 
@@ -119,6 +120,7 @@ void CrashWorld::start_host() {
   };
   options.on_issue = [](const engine::PartitionEvent&) {};
   options.host_number = ++process_;
+  let_shards_sleep(options, process_);
   options.crashes = &*board_;
   options.lease = std::chrono::milliseconds(50);
   options.clock.context = this;
@@ -182,6 +184,7 @@ void CrashWorld::run_rounds(std::uint64_t rounds) {
   for (; rounds > 0; --rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(400)) * 1'000;
     lane_->run_once();
+    SHOAL_ASSERT(sleeper_with_work(*lane_).empty());
     if (frozen_) kill();
     if (!chance_.once_in(8)) continue;
     // The control thread finds that the module is not on trial.

@@ -234,7 +234,7 @@ void ForwardWorld::void_crashes() {
 void ForwardWorld::run_rounds(std::uint64_t rounds) {
   for (; rounds > 0; --rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(4'000)) * 1'000;
-    lane_->run_once();
+    run_round();
     if (crashes && crashes->version() > 0) void_crashes();
     if (options_.bug == ForwardBug::backlog_ignored || options_.bug == ForwardBug::in_flight_ignored)
       spoil_frontiers();

@@ -129,7 +129,7 @@ std::vector<std::uint64_t> KeptWorld::send(const Order& order) {
 void KeptWorld::run_rounds(std::uint64_t rounds) {
   for (; rounds > 0; --rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(400)) * 1'000;
-    lane_->run_once();
+    run_round();
   }
 }
 

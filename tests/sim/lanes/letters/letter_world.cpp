@@ -152,7 +152,7 @@ void LetterWorld::produce(const std::string& topic, std::int32_t partition, cons
 void LetterWorld::run_rounds(std::uint64_t rounds) {
   for (; rounds > 0; --rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(400)) * 1'000;
-    lane_->run_once();
+    run_round();
   }
 }
 

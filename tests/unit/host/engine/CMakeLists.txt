@@ -109,6 +109,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     inputs/reply_run_test.cpp
     inputs/retrying_asks_test.cpp
     context/beat_test.cpp
+    context/idle_shards_test.cpp
     context/shard_table_test.cpp
     context/time_slice_test.cpp
     context/turn_lease_test.cpp
