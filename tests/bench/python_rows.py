@@ -19,6 +19,7 @@ from kafka_runs import PARTITIONS, records_done
 from local_rows import resident_mb
 from rows import row
 from steady_rows import cpu_seconds
+from window_rows import WindowRuns, processor_row
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "python"))
@@ -39,6 +40,21 @@ def counts_of(host):
     return {one["id"]: one["state"]["flights"] for one in map(json.loads, listing.splitlines())}
 
 
+class OperatorRuns(WindowRuns):
+    lanes = 1
+    regular_keys = 60
+
+    def __init__(self, build, bootstrap, folder, numbers):
+        super().__init__(build, bootstrap)
+        self.folder, self.numbers = folder, numbers
+
+    def module_of(self, job):
+        shutil.copy(HERE / "python_operators.py", self.folder)
+        source = self.folder / f"only_{job}.py"
+        source.write_text(f"from python_operators import {job.title()}\n", encoding="utf-8")
+        return str(environment.pack(source, self.folder))
+
+
 class PythonRuns(JobRuns):
     def __init__(self, build, bootstrap, years, folder):
         super().__init__(build, bootstrap, years)
@@ -47,6 +63,7 @@ class PythonRuns(JobRuns):
         os.environ.setdefault("SHOAL_TEST_PYTHON", sys.executable)
         self.python = environment.activate(CLIENT)
         self.module = str(environment.pack(MODULE, folder / "stats.shoal"))
+        self.operators = OperatorRuns(build, bootstrap, folder, self.numbers)
 
     def stats_host(self, topic, **node):
         tables = self.tables("stats", topic, durability="state")
@@ -118,6 +135,10 @@ def stats_row(name, runs, count):
     return row(name, "records/CPU s", [list(zip(found["stats"], found["raw"]))], COMMAND)
 
 
+def operator_row(job, floor, name, runs, count):
+    return processor_row(name, job, floor, runs.operators, count, COMMAND)
+
+
 def row_without_floor(method, unit, name, runs, count):
     found = measure_in_turn({unit: lambda: method(runs)}, name, count)
     return row(name, unit, [[(one, None) for one in found[unit]]], COMMAND, more_is_better=False)
@@ -125,6 +146,9 @@ def row_without_floor(method, unit, name, runs, count):
 
 ROWS = {
     "python_stats": stats_row,
+    "python_tumbling": functools.partial(operator_row, "count", "plain"),
+    "python_hopping": functools.partial(operator_row, "hopping", "count"),
+    "python_join": functools.partial(operator_row, "join", "plain"),
     "python_edit_loop": functools.partial(row_without_floor, PythonRuns.edit_loop, "ms"),
     "python_entity_bytes": functools.partial(row_without_floor, PythonRuns.entity_bytes, "bytes"),
 }

@@ -24,6 +24,7 @@ struct Count {
   SHOAL_FIELDS(Count, events)
 
   void on(shoal::Context&, const Event&) { ++events; }
+  void merge(const Count& later) { events += later.events; }
 };
 
 struct ByDestination {
@@ -34,9 +35,9 @@ struct ByDestination {
 
 enum class Results : std::uint8_t { emitted, told };
 
-template <Results results>
+template <Results results, int size_hours = 1>
 struct Hourly {
-  shoal::Windows<Count> hours{"hours", shoal::tumbling(std::chrono::hours(1))};
+  shoal::Windows<Count> hours{"hours", shoal::hopping(std::chrono::hours(size_hours), std::chrono::hours(1))};
   SHOAL_FIELDS(Hourly, hours)
 
   void on(shoal::Context& ctx, const Event&) {
@@ -62,6 +63,8 @@ consteval auto stage(const char* name) {
 SHOAL_MODULE("window_bench", "1.0.0", stage<Count>("first"))
 #elif defined(JOB_count)
 SHOAL_MODULE("window_bench", "1.0.0", stage<Hourly<Results::emitted>>("first"))
+#elif defined(JOB_hopping)
+SHOAL_MODULE("window_bench", "1.0.0", stage<Hourly<Results::emitted, 72>>("first"))
 #elif defined(JOB_stages)
 SHOAL_MODULE("window_bench", "1.0.0", stage<Hourly<Results::told>>("first"),
              stage<Hourly<Results::emitted>>("second"))

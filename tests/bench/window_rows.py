@@ -12,6 +12,7 @@ from kafka_rows import measure_in_turn, start_broker
 from kafka_runs import PARTITIONS, Runs, outputs_acknowledged, records_done
 from overload import memory_bytes
 from rows import row
+from steady_rows import cpu_seconds
 
 COMMAND = "./dev bench windows"
 KEYS = 10_000
@@ -21,6 +22,9 @@ CLOSINGS = 15
 HOUR_MS = 3_600_000
 YEAR_MS = 365 * 24 * HOUR_MS
 START_MS = 40 * YEAR_MS
+# In the rows on processor time, each key has 5 records an hour for 400 hours, and these results, by job.
+KEY_RECORDS = 2_000
+KEY_RESULTS = {"plain": 0, "count": 400, "hopping": 400 + 71, "join": KEY_RECORDS // 2}
 
 
 def event(time_ms):
@@ -28,6 +32,12 @@ def event(time_ms):
 
 
 class WindowRuns(Runs):
+    lanes = 2
+    regular_keys = 500
+
+    def module_of(self, job):
+        return str(self.build / "modules" / f"window_{job}_bench.so")
+
     def produce(self, topic, records):
         """Creates the topic from (key, value) pairs."""
         self.topics.create(self.bootstrap, {topic: PARTITIONS})
@@ -39,7 +49,7 @@ class WindowRuns(Runs):
 
     def job_host(self, job, topic, out, **times):
         """`times` are the source's `lateness` and `idle_after`."""
-        self.module = str(self.build / "modules" / f"window_{job}_bench.so")
+        self.module = self.module_of(job)
         tables = self.tables("first", topic, {"out": out}, durability="state")
         (source,) = tables["sources"]
         source |= {
@@ -51,7 +61,7 @@ class WindowRuns(Runs):
         if job == "rekey":
             tables["types.first"]["workers"] = "partitions"
         tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{source['group']}-"}
-        return self.shoal_host.Host(tables, lanes=2)
+        return self.shoal_host.Host(tables, lanes=self.lanes)
 
     @functools.cached_property
     def counted_windows(self):
@@ -69,6 +79,22 @@ class WindowRuns(Runs):
 
         with self.new_topic() as out:
             return self.rate([self.job_host(job, "events", out, **times)], RECORDS, RECORDS // 4, check=check)
+
+    def processor_rate(self, job):
+        """Records per second of processor time, until the last result."""
+        keys, topic = self.regular_keys, f"regular-{self.regular_keys}"
+        records, results = keys * KEY_RECORDS, keys * KEY_RESULTS[job]
+        if topic not in self.filled:
+            self.filled.add(topic)
+            times = range(START_MS, START_MS + KEY_RECORDS * HOUR_MS // 5, HOUR_MS // 5)
+            self.produce(topic, ((b"key-%d" % key, event(one)) for one in times for key in range(keys)))
+        timing = {"lateness": "0s", "idle_after": "1s"} if results else {}
+        with self.new_topic() as out, self.job_host(job, topic, out, **timing) as host:
+            host.start_ready()
+            before, began = records_done(host), cpu_seconds(host.process)
+            host.wait(lambda: records_done(host) == records, "all records are done", 300, every=0.1)
+            host.wait(lambda: outputs_acknowledged(host) == results, "all results", 300, every=0.1)
+            return (records - before) / (cpu_seconds(host.process) - began)
 
     def delay_ms(self):
         """Each round sends every partition a record of the next hour, and waits for the result."""
@@ -149,7 +175,18 @@ def memory_row(runs, count):
     return row("backfill_memory", "MiB", [list(zip(found[10], found[1]))], COMMAND, False)
 
 
-ROWS = {"window_count": count_row, "window_delay_ms": delay_row, "backfill_memory": memory_row}
+def processor_row(name, job, floor, runs, count, command=COMMAND):
+    variants = {one: functools.partial(runs.processor_rate, one) for one in (floor, job)}
+    found = measure_in_turn(variants, name, count)
+    return row(name, "records/CPU s", [list(zip(found[job], found[floor]))], command)
+
+
+ROWS = {
+    "window_count": count_row,
+    "window_hopping": functools.partial(processor_row, "window_hopping", "hopping", "count"),
+    "window_delay_ms": delay_row,
+    "backfill_memory": memory_row,
+}
 
 
 def measure(build, long, names=None, runs=None):
