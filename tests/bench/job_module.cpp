@@ -7,6 +7,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "shoal/json.hpp"
 #include "shoal/rows.hpp"
@@ -84,6 +85,28 @@ struct Table {
   }
 };
 
+struct Reading {
+  std::string sensor;
+  double celsius = 0;
+  std::optional<std::int64_t> samples;
+  SHOAL_FIELDS(Reading, sensor, celsius, samples)
+};
+
+// Like Table, but with 1,500 elements in a state of 80 kB.
+struct Whole {
+  std::uint64_t records = 0;
+  std::vector<Reading> readings;
+  SHOAL_FIELDS(Whole, records, readings)
+
+  void on(shoal::Context&, const shoal::Raw&) {
+    for (auto number = static_cast<int>(readings.size()); number < 1'500; ++number)
+      readings.push_back(
+          {"hall/" + std::to_string(number), (number - 400) / (number % 8 == 0 ? 7.0 : 10.0), {}});
+    readings[records * 7'919 % readings.size()].samples = static_cast<std::int64_t>(records);
+    ++records;
+  }
+};
+
 struct Loaded {
   explicit Loaded(const shoal::Config&) {}
   std::chrono::sys_seconds at = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
@@ -129,8 +152,9 @@ consteval auto of_raw_records(const char* name) {
 SHOAL_MODULE("job_bench", "1.0.0", shoal::shared<Loaded>(), job<Stats<Output::none>>("stats"),
              job<Stats<Output::totals>>("once"), job<Recent>("recent"),
              shoal::entity<Rekey>("rekey").on<Flight, void>("flight", shoal::json),
-             of_raw_records<Table<10>>("small"), of_raw_records<Table<100'000>>("large"),
-             of_raw_records<Reminded<20>>("soon"), of_raw_records<Reminded<86'400>>("tomorrow"),
+             of_raw_records<Whole>("whole"), of_raw_records<Table<10>>("small"),
+             of_raw_records<Table<100'000>>("large"), of_raw_records<Reminded<20>>("soon"),
+             of_raw_records<Reminded<86'400>>("tomorrow"),
              of_raw_records<Reminded<0>>("never")
                  .on<Fail, void>("fail", shoal::json)
                  .on<Get, Count>("get", shoal::json),

@@ -8,9 +8,11 @@ import gzip
 import json
 import os
 import pathlib
+import tempfile
 import time
 
 import oracle
+from edit_rows import STANDARD_HEADERS, timed
 from kafka_rows import measure_in_turn, start_broker
 from kafka_runs import LOOK_S, PARTITIONS, Runs, messages_run, outputs_acknowledged, records_done
 from local_rows import resident_mb
@@ -21,6 +23,8 @@ JOBS = ("stats", "rekey", "recent", "once")
 TYPES_WITH_ROWS = ("recent", "small", "large")  # they must be durable even when they are idle
 TABLES = 8  # entities with rows
 TABLE_RECORDS = 4_000_000  # the first quarter adds the rows
+STATE_RECORDS = 12_000
+UNDECODABLE_RECORDS = 200_000
 REMINDERS = 1_000_000
 REMINDER_NAME = "due"
 FAILURES = 2_000
@@ -69,13 +73,21 @@ class JobRuns(Runs):
         return records, records // 4
 
     def durable_host(
-        self, entity_type, topic, sinks=None, message="record", node=None, receiver=None, **settings
+        self,
+        entity_type,
+        topic,
+        sinks=None,
+        message="record",
+        node=None,
+        receiver=None,
+        letters="",
+        **settings,
     ):
         tables = self.tables(entity_type, topic, sinks, durability="state", receiver=receiver)
         for name in TYPES_WITH_ROWS:
             tables.setdefault(f"types.{name}", {"durability": "state", "shards": 1})
         source = tables["sources"][0]
-        source["message"] = message
+        source |= {"message": message, "dead_letter_topic": letters}
         tables[f"types.{entity_type}"] |= settings
         tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{source['group']}-"}
         return self.shoal_host.Host(tables, lanes=2, **(node or {}))
@@ -109,6 +121,23 @@ class JobRuns(Runs):
     def rows_update(self, entity_type):
         self.fill("tables", TABLE_RECORDS, TABLES)
         return self.rate([self.durable_host(entity_type, "tables")], TABLE_RECORDS, TABLE_RECORDS // 4)
+
+    def state_update(self):
+        self.fill("states", STATE_RECORDS, 100)
+        return self.rate([self.durable_host("whole", "states")], STATE_RECORDS, STATE_RECORDS // 4)
+
+    def undecodable(self):
+        from confluent_kafka import Producer
+
+        with self.new_topic() as topic, self.new_topic() as letters:
+            settings = {"partitioner": "murmur2", "queue.buffering.max.messages": UNDECODABLE_RECORDS}
+            producer = Producer({"bootstrap.servers": self.bootstrap, **settings})
+            for flight in self.flights[:UNDECODABLE_RECORDS]:
+                producer.produce(topic, json.dumps(flight | {"origin": None}), flight["tailnum"])
+            assert producer.flush(120) == 0
+            host = self.durable_host("stats", topic, message="flight", letters=letters, rejections_max=0)
+            steady_part = UNDECODABLE_RECORDS, UNDECODABLE_RECORDS // 4
+            return self.rate([host], *steady_part, lambda one: one.source()["dead_letters_total"])
 
     def reminded(self, entity_type):
         """A host that has had one record for each of its entities."""
@@ -177,6 +206,40 @@ def rows_row(runs, count):
     return row("rows_update", "turns/s", [list(zip(found["large"], found["small"]))], COMMAND)
 
 
+def state_row(runs, count):
+    variants = {"rows": functools.partial(runs.rows_update, "small"), "state": runs.state_update}
+    found = measure_in_turn(variants, "state_update", count)
+    return row("state_update", "turns/s", [list(zip(found["state"], found["rows"], strict=True))], COMMAND)
+
+
+def undecodable_row(runs, count):
+    variants = {"stats": functools.partial(runs.job, "stats"), "letters": runs.undecodable}
+    found = measure_in_turn(variants, "job_undecodable", count)
+    pairs = list(zip(found["letters"], found["stats"], strict=True))
+    return row("job_undecodable", "records/s", [pairs], COMMAND)
+
+
+def compile_row(_, count):
+    here = pathlib.Path(__file__).resolve().parent
+    command = [
+        "c++",
+        "-std=c++20",
+        "-O2",
+        "-g",
+        "-c",
+        "-o",
+        os.devnull,
+        "-I",
+        here.parents[1] / "sdk" / "include",
+    ]
+    command += ["-DSHOAL_COMPILED_CODEC_JSON", "-DSHOAL_COMPILED_CODEC_MSGPACK"]
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp") as headers:
+        print(*(f"#include <{name}>" for name in STANDARD_HEADERS), sep="\n", file=headers, flush=True)
+        sources = (here / "job_module.cpp", headers.name)
+        pairs = [[1000 * timed([*command, source])[0] for source in sources] for _ in range(count)]
+    return row("job_compile", "ms", [pairs], COMMAND, False)
+
+
 def fire_row(runs, count):
     variants = {"stats": functools.partial(runs.job, "stats"), "fire": runs.reminders_fire}
     found = measure_in_turn(variants, "reminders_fire", count)
@@ -192,7 +255,10 @@ ROWS = {
     **{f"job_{job}": functools.partial(job_row, job) for job in JOBS},
     "job_blocking": blocking_row,
     "failed_turn_us": failure_row,
+    "job_undecodable": undecodable_row,
+    "job_compile": compile_row,
     "rows_update": rows_row,
+    "state_update": state_row,
     "reminders_fire": fire_row,
     "reminder_bytes": bytes_row,
 }

@@ -5,6 +5,7 @@ import statistics
 import subprocess
 import tempfile
 import time
+import uuid
 
 import kafka_rows
 import sharding_rows
@@ -16,6 +17,7 @@ READ_MODELS = 10_000
 FILL_MODELS = 400_000
 LOAD_BATCH = 2_000
 DELAY_WRITES = 200
+SET_ELEMENTS = 15_000
 
 
 def ask(host, kind, message, body=None):
@@ -130,11 +132,36 @@ class Replicas(sharding_rows.Sharding):
             runs = [self.repeated("replica_fill", run)]
         return [row("replica_fill", "ms", runs, COMMAND, more_is_better=False)]
 
+    def data_set_add(self):
+        key_type = "distributed-data-key"
+        worker = {"local": True, "durability": "none", "workers": 1, "change_message": "changed"}
+        tables = {
+            "modules": [{"path": str(self.build / "modules" / "distributed-data.so")}],
+            "types.distributed-data": {**worker, "reads": [key_type]},
+            f"types.{key_type}": {"replicated": True},
+        }
+
+        def rate(host, updates):
+            began = time.perf_counter()
+            for update in updates:
+                ask(host, "distributed-data", "update", {**update, "omit_value": True})
+            return len(updates) / (time.perf_counter() - began)
+
+        def run(_):
+            adds = [{"key": "s", "operation": "add", "name": str(uuid.uuid4())} for _ in range(SET_ELEMENTS)]
+            with self.hosts.Host(tables).start_ready() as host:
+                floor = rate(host, [{"key": "c", "operation": "increment"}] * SET_ELEMENTS)
+                figure = rate(host, adds)
+                assert len(ask(host, "distributed-data", "get", {"key": "s"})["value"]) == SET_ELEMENTS
+            return figure, floor
+
+        return [row("data_set_add", "asks/s", [self.repeated("data_set_add", run)], COMMAND)]
+
     def worker_failover(self):
         return worker_rows.worker_failover(self, COMMAND)
 
 
-ROWS = ("replica_read", "kafka_join", "replica_delay", "replica_fill", "worker_failover")
+ROWS = ("replica_read", "kafka_join", "replica_delay", "replica_fill", "data_set_add", "worker_failover")
 
 
 def measure(build, long, names=None, runs=None):
