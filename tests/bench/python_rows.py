@@ -61,7 +61,7 @@ class PythonRuns(JobRuns):
         os.environ["SHOAL_PYTHON_BRIDGE"] = str(build / "python/shoal/_bridge.abi3.so")
         # The figures are those of Debian's Python, and CLIENT has no build for 3.15.
         os.environ.setdefault("SHOAL_TEST_PYTHON", sys.executable)
-        self.python = environment.activate(CLIENT)
+        self.python = environment.activate(CLIENT, "pydantic==2.14.4")
         self.module = str(environment.pack(MODULE, folder / "stats.shoal"))
         self.operators = OperatorRuns(build, bootstrap, folder, self.numbers)
 
@@ -139,6 +139,12 @@ def operator_row(job, floor, name, runs, count):
     return processor_row(name, job, floor, runs.operators, count, COMMAND)
 
 
+def state_row(library, name, runs, count):
+    command = [runs.python, "-B", "-P", HERE / "python_states.py", library]
+    found = [json.loads(subprocess.check_output(command)) for _ in range(count)]
+    return row(name, "us per kB", [found], COMMAND, more_is_better=False)
+
+
 def row_without_floor(method, unit, name, runs, count):
     found = measure_in_turn({unit: lambda: method(runs)}, name, count)
     return row(name, unit, [[(one, None) for one in found[unit]]], COMMAND, more_is_better=False)
@@ -149,6 +155,8 @@ ROWS = {
     "python_tumbling": functools.partial(operator_row, "count", "plain"),
     "python_hopping": functools.partial(operator_row, "hopping", "count"),
     "python_join": functools.partial(operator_row, "join", "plain"),
+    "python_state": functools.partial(state_row, "msgspec"),
+    "python_model_state": functools.partial(state_row, "pydantic"),
     "python_edit_loop": functools.partial(row_without_floor, PythonRuns.edit_loop, "ms"),
     "python_entity_bytes": functools.partial(row_without_floor, PythonRuns.entity_bytes, "bytes"),
 }
