@@ -92,16 +92,24 @@ struct Reading {
   SHOAL_FIELDS(Reading, sensor, celsius, samples)
 };
 
+struct Grow {
+  int elements = 0;
+  SHOAL_FIELDS(Grow, elements)
+};
+
 // Like Table, but with 1,500 elements in a state of 80 kB.
 struct Whole {
   std::uint64_t records = 0;
   std::vector<Reading> readings;
   SHOAL_FIELDS(Whole, records, readings)
 
-  void on(shoal::Context&, const shoal::Raw&) {
-    for (auto number = static_cast<int>(readings.size()); number < 1'500; ++number)
+  void on(shoal::Context&, const Grow& grow) {
+    for (auto number = static_cast<int>(readings.size()); number < grow.elements; ++number)
       readings.push_back(
           {"hall/" + std::to_string(number), (number - 400) / (number % 8 == 0 ? 7.0 : 10.0), {}});
+  }
+  void on(shoal::Context& ctx, const shoal::Raw&) {
+    on(ctx, Grow{1'500});
     readings[records * 7'919 % readings.size()].samples = static_cast<std::int64_t>(records);
     ++records;
   }
@@ -152,9 +160,9 @@ consteval auto of_raw_records(const char* name) {
 SHOAL_MODULE("job_bench", "1.0.0", shoal::shared<Loaded>(), job<Stats<Output::none>>("stats"),
              job<Stats<Output::totals>>("once"), job<Recent>("recent"),
              shoal::entity<Rekey>("rekey").on<Flight, void>("flight", shoal::json),
-             of_raw_records<Whole>("whole"), of_raw_records<Table<10>>("small"),
-             of_raw_records<Table<100'000>>("large"), of_raw_records<Reminded<20>>("soon"),
-             of_raw_records<Reminded<86'400>>("tomorrow"),
+             of_raw_records<Whole>("whole").on<Grow, void>("grow", shoal::json),
+             of_raw_records<Table<10>>("small"), of_raw_records<Table<100'000>>("large"),
+             of_raw_records<Reminded<20>>("soon"), of_raw_records<Reminded<86'400>>("tomorrow"),
              of_raw_records<Reminded<0>>("never")
                  .on<Fail, void>("fail", shoal::json)
                  .on<Get, Count>("get", shoal::json),

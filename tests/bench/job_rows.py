@@ -24,6 +24,7 @@ TYPES_WITH_ROWS = ("recent", "small", "large")  # they must be durable even when
 TABLES = 8  # entities with rows
 TABLE_RECORDS = 4_000_000  # the first quarter adds the rows
 STATE_RECORDS = 12_000
+SHOWN_ELEMENTS = 120_000
 UNDECODABLE_RECORDS = 200_000
 REMINDERS = 1_000_000
 REMINDER_NAME = "due"
@@ -126,6 +127,19 @@ class JobRuns(Runs):
         self.fill("states", STATE_RECORDS, 100)
         return self.rate([self.durable_host("whole", "states")], STATE_RECORDS, STATE_RECORDS // 4)
 
+    def state_show_ms(self):
+        """The time of the command, and that of its request alone."""
+        with self.new_topic() as topic, self.durable_host("whole", topic) as host:
+            assert host.start_ready().ask("whole", "plant", "grow", {"elements": SHOWN_ELEMENTS})[0] == 204
+            began = time.perf_counter()
+            document = host.get("/v1/entities/whole/plant")[1]
+            fetched = time.perf_counter()
+            text = host.shoal("entity", "show", "whole", "plant")[1]
+            shown = time.perf_counter()
+        state = json.loads(text)
+        assert state == json.loads(document)["state"] and len(state["readings"]) == SHOWN_ELEMENTS
+        return 1000 * (shown - fetched), 1000 * (fetched - began)
+
     def undecodable(self):
         from confluent_kafka import Producer
 
@@ -212,6 +226,10 @@ def state_row(runs, count):
     return row("state_update", "turns/s", [list(zip(found["state"], found["rows"], strict=True))], COMMAND)
 
 
+def show_row(runs, count):
+    return row("state_show_ms", "ms", [[runs.state_show_ms() for _ in range(count)]], COMMAND, False)
+
+
 def undecodable_row(runs, count):
     variants = {"stats": functools.partial(runs.job, "stats"), "letters": runs.undecodable}
     found = measure_in_turn(variants, "job_undecodable", count)
@@ -259,6 +277,7 @@ ROWS = {
     "job_compile": compile_row,
     "rows_update": rows_row,
     "state_update": state_row,
+    "state_show_ms": show_row,
     "reminders_fire": fire_row,
     "reminder_bytes": bytes_row,
 }

@@ -7,6 +7,7 @@ import random
 import statistics
 import time
 
+import orders
 from job_rows import read_flights
 from kafka_rows import measure_in_turn, start_broker
 from kafka_runs import PARTITIONS, Runs, outputs_acknowledged, records_done
@@ -25,6 +26,8 @@ START_MS = 40 * YEAR_MS
 # In the rows on processor time, each key has 5 records an hour for 400 hours, and these results, by job.
 KEY_RECORDS = 2_000
 KEY_RESULTS = {"plain": 0, "count": 400, "hopping": 400 + 71, "join": KEY_RECORDS // 2}
+PAIRS = 100_000
+BUSY_KEYS = 200
 
 
 def event(time_ms):
@@ -95,6 +98,28 @@ class WindowRuns(Runs):
             host.wait(lambda: records_done(host) == records, "all records are done", 300, every=0.1)
             host.wait(lambda: outputs_acknowledged(host) == results, "all results", 300, every=0.1)
             return (records - before) / (cpu_seconds(host.process) - began)
+
+    def unordered_rate(self, keys):
+        """Records per second of processor time. Each order is paid before the next one of its key."""
+        topic = f"pairs-{keys}"
+        if topic not in self.filled:
+            self.filled.add(topic)
+            records = (
+                (b"key-%d" % (number % keys), orders.event(time_ms + is_payment, is_payment, b"paid"))
+                for number, time_ms in enumerate(range(START_MS, START_MS + PAIRS * 600_000, 600_000))
+                for is_payment in (False, True)
+            )
+            self.produce(topic, records)
+        self.module = str(self.build / "modules" / "orders_bench.so")
+        with self.new_topic() as out:
+            tables = self.tables("order", topic, {"out": out}, durability="state")
+            tables["sources"][0] |= orders.SOURCE
+            tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{out}-"}
+            with self.shoal_host.Host(tables, lanes=self.lanes) as host:
+                host.start_ready().wait(
+                    lambda: outputs_acknowledged(host) == PAIRS, "all pairs", 300, every=0.1
+                )
+                return 2 * PAIRS / cpu_seconds(host.process)
 
     def delay_ms(self):
         """Each round sends every partition a record of the next hour, and waits for the result."""
@@ -181,10 +206,19 @@ def processor_row(name, job, floor, runs, count, command=COMMAND):
     return row(name, "records/CPU s", [list(zip(found[job], found[floor]))], command)
 
 
+def busy_row(runs, count):
+    variants = {keys: functools.partial(runs.unordered_rate, keys) for keys in (PAIRS, BUSY_KEYS)}
+    found = measure_in_turn(variants, "join_busy_keys", count)
+    return row(
+        "join_busy_keys", "records/CPU s", [list(zip(found[BUSY_KEYS], found[PAIRS], strict=True))], COMMAND
+    )
+
+
 ROWS = {
     "window_count": count_row,
     "window_hopping": functools.partial(processor_row, "window_hopping", "hopping", "count"),
     "window_delay_ms": delay_row,
+    "join_busy_keys": busy_row,
     "backfill_memory": memory_row,
 }
 
