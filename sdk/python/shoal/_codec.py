@@ -150,6 +150,8 @@ def decode_text(text: bytes) -> str:
 
 def to_ms(time: datetime | int) -> int:
     """Return milliseconds since the Unix epoch. A time without a zone is local time."""
+    if type(time) is int:
+        return time
     if type(time).__module__ == "numpy":
         time = to_plain(time)
     if isinstance(time, datetime):

@@ -1,5 +1,6 @@
 """The base of all collections, each of which is a handle on the rows of its thread's current turn."""
 
+import functools
 import threading
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, TypeVar
@@ -24,7 +25,16 @@ EXPIRY_REFUSALS = {
     "invalid_argument": "the input is late: it is further behind the watermark than the time to live",
 }
 
-_thread = threading.local()
+
+class _Thread(threading.local):
+    @functools.cached_property  # a turn hides it with an attribute
+    def rows(self) -> "TurnRows":
+        raise RuntimeError("a collection can be used only in a handler of its entity; a test uses Kit.rows")
+
+
+_thread = _Thread()
+# A turn calls this many times, and it is twice as fast as a function.
+current_rows: Callable[[], "TurnRows"] = functools.partial(getattr, _thread, "rows")
 
 
 class TurnRows:
@@ -46,17 +56,10 @@ class TurnRows:
         _thread.rows = self
 
     def __exit__(self, failure: object, *_: object) -> None:
-        _thread.rows = None
+        del _thread.rows
         if failure is None:
             for key, (collection, value, before, unknown) in self.values.items():
                 collection._write_back(self.turn, key, value, before, unknown)
-
-
-def current_rows() -> TurnRows:
-    rows: TurnRows | None = getattr(_thread, "rows", None)
-    if rows is None:
-        raise RuntimeError("a collection can be used only in a handler of its entity; a test uses Kit.rows")
-    return rows
 
 
 def timed_turn(turn: Turn, name: str) -> tuple[int, int]:
@@ -164,13 +167,15 @@ class Collection:
             rows.values[key] = self, value, encoded, unknown
 
     def _write_back(self, turn: Turn, key: bytes, value: object, before: bytes, unknown: Unknown) -> None:
+        codec = self._codec
         try:
-            if self._codec.is_plain(value):
-                if self._codec.encode(value) == before:
-                    return
-            elif msgspec.msgpack.encode(data := to_builtins(value)) == before:
+            if codec.is_plain(value):
+                if (encoded := codec.encode_plain(value)) != before:
+                    self._store_encoded(turn, key, codec.to_row(encoded, unknown), self._expiry(turn))
+                return
+            if msgspec.msgpack.encode(data := to_builtins(value)) == before:
                 # A part may have been replaced by an equal one of another class.
-                return check_round_trip(value, self._codec.convert(data))
+                return check_round_trip(value, codec.convert(data))
         except (*DECODE_ERRORS, TypeError):
             pass  # `_store` reports it
         self._store(turn, key, value, unknown, self._expiry(turn))

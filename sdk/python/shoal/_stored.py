@@ -4,7 +4,7 @@ msgspec skips unknown fields, so they are split off before decoding, and merged 
 C++, that is impossible inside a container, whose elements have no stable path.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any, get_origin
 
 import msgspec
@@ -18,6 +18,11 @@ from ._types import Converter, is_optional
 from ._versions import Version, Versions
 
 STRUCTS = (inspect.StructType, inspect.DataclassType, inspect.TypedDictType)
+# The types whose stored form is msgspec's own MessagePack.
+DIRECT = {
+    *(inspect.NoneType, inspect.BoolType, inspect.IntType, inspect.FloatType, inspect.StrType),
+    *(inspect.ListType, inspect.TupleType, inspect.UnionType, inspect.StructType, inspect.DataclassType),
+}
 # The first byte, a space, of a state that has unknown fields. The bridge does not save it.
 PRESERVED = 0x20
 # The first byte of a row that has versions. MessagePack never uses it.
@@ -170,6 +175,14 @@ class RowCodec:
         converter = stored_converter(annotation, user)
         self.info, self.convert = converter.info, converter.from_builtins
         self.is_plain = plain_test(converter.annotation)
+        # Like `encode`, for a value that has passed that test. A direct type needs no conversions.
+        self.encode_plain: Callable[[object], bytes] = self.encode
+        self._decode_directly: Callable[[bytes], Any] | None = None
+        if not converter.has_models and DIRECT.issuperset(
+            map(type, nested_types(inspect.type_info(converter.annotation)))
+        ):
+            self.encode_plain = msgspec.msgpack.encode
+            self._decode_directly = msgspec.msgpack.Decoder(converter.annotation).decode
         self.versions = Versions(self, older, lambda former: RowCodec(former, user), user)
 
     def encode(self, value: object) -> bytes:
@@ -198,6 +211,11 @@ class RowCodec:
         return value
 
     def decode_plain(self, stored: bytes) -> tuple[Any, bytes, Unknown]:
+        try:
+            if self._decode_directly and self.encode_plain(value := self._decode_directly(stored)) == stored:
+                return value, stored, {}
+        except (*DECODE_ERRORS, TypeError):
+            pass
         data = msgspec.msgpack.decode(stored)
         try:
             if self.encode(value := self.convert(data)) == stored:
@@ -210,9 +228,9 @@ class RowCodec:
 
     def checked(self, value: object) -> bytes:
         """Return the value's plain encoding. Raises unless `decode` would give the value back."""
-        encoded = self.encode(value)
-        if not self.is_plain(value):
-            check_round_trip(value, self.decode_whole(encoded))
+        if self.is_plain(value):
+            return self.encode_plain(value)
+        check_round_trip(value, self.decode_whole(encoded := self.encode(value)))
         return encoded
 
     def to_row(self, encoded: bytes, unknown: Unknown) -> bytes:

@@ -99,6 +99,7 @@ class Input(msgspec.Struct):
     pane: Pane
     key: bytes
     replaced: list[Window]
+    row: Row | None = None  # if it has been read, and not been assigned since
 
 
 def _merge_by_method(earlier: Any, later: Any) -> Any:
@@ -201,12 +202,13 @@ class Windows(Operator, Generic[V]):
         unless other windows take it. Raises EffectError if the turn is not timed.
         """
         input = self._input()
-        row = input and self._seek(input.key)
-        return cast(V, self._value_of(row)) if row else self._new_value()
+        row = input and (input.row or self._seek(input.key))
+        return self._value_of(row) if row else self._new_value()
 
     @current.setter
     def current(self, value: V) -> None:
         if input := self._input():
+            input.row = None
             self._put(input.key, value)
 
     def items(self) -> Iterator[tuple[Window, V]]:
@@ -314,11 +316,10 @@ class Windows(Operator, Generic[V]):
         input = None
         if pane := self._pane_for(time, watermark):
             key = self._pane_key(pane)
-            input = (
-                self._join_sessions(pane)
-                if self._grid.is_session
-                else self._seek(key) and Input(pane, key, [])
-            )
+            if not pane.grid.step:
+                input = self._join_sessions(pane)
+            elif row := self._seek(key):
+                input = Input(pane, key, [], row)
         if not input:
             # After a change of shape, an open window of the former shape is preferred to opening a new one.
             former = next(self._panes_before(time + 1), None)
@@ -345,7 +346,7 @@ class Windows(Operator, Generic[V]):
 
     def _pane_for(self, time: int, watermark: int) -> Pane | None:
         grid = self._grid
-        if grid.is_session:
+        if not grid.step:  # sessions
             # Any other time behind the watermark may belong to a session that has closed.
             last = next(self._sessions_before(watermark + 1), None) if time < watermark else None
             if time < watermark and not (last and last.end > watermark and last.first_start() <= time):

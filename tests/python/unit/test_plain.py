@@ -41,6 +41,7 @@ def plainness(hint: Any, *values: object) -> list[bool]:
             assert state.is_plain(state.decode(state.load(stored)))
         if found[-1]:
             check_round_trip(value, row.decode_whole(row.checked(value)))
+            assert row.checked(value) == row.encode(value)
     return found
 
 
