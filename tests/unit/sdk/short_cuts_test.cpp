@@ -10,6 +10,7 @@
 #include <thread>
 #include <vector>
 
+#include "shoal/detail/flat_reader.hpp"
 #include "tests/fuzz/short_cut_laws.hpp"
 
 namespace shoal::fuzz {
@@ -77,6 +78,44 @@ TEST(ShortDecimals, AreWrittenAsTheStandardLibraryWritesThem) {
     for (double divisor = 1; divisor < 1e13; divisor *= 10) {
       for (const std::uint64_t digits : {bound - 1, bound}) compare(static_cast<double>(digits) / divisor);
       for (int count = 0; count < 100; ++count) compare(static_cast<double>(random() % bound) / divisor);
+    }
+  }
+}
+
+struct FlatNumbers {
+  std::int64_t count = 0;
+  std::uint64_t natural = 0;
+  std::int8_t small = 0;
+  double real = 0;
+  SHOAL_FIELDS(FlatNumbers, count, natural, small, real)
+};
+
+// Returns false if the flat reader leaves the bytes to the codec.
+bool reads_as_the_codec_does(const std::string& bytes) {
+  FlatNumbers value;
+  if (!detail::read_flat(bytes, value)) return false;
+  FlatNumbers wanted;
+  msgpack.decode(bytes, detail::ValueSlot::of(wanted), {.input = detail::Input::stored});
+  EXPECT_EQ(encode(msgpack, value), encode(msgpack, wanted));
+  return true;
+}
+
+TEST(FlatReader, ReadsAllThatIsWrittenAndNothingThatTheCodecReadsOtherwise) {
+  for (unsigned bit = 0; bit < 64; ++bit) {
+    for (const std::uint64_t near : {std::uint64_t{1} << bit, 0 - (std::uint64_t{1} << bit)}) {
+      for (const std::uint64_t bits : {near - 1, near}) {
+        const auto number = static_cast<std::int64_t>(bits);
+        const double real = bits == near ? static_cast<double>(number) : std::bit_cast<double>(bits);
+        const std::string bytes =
+            encode(msgpack, FlatNumbers{number, bits, static_cast<std::int8_t>(bits), real});
+        EXPECT_TRUE(reads_as_the_codec_does(bytes)) << number;
+        EXPECT_FALSE(reads_as_the_codec_does(bytes + '\0'));
+        for (std::size_t at = 0; at < bytes.size(); ++at) {
+          EXPECT_FALSE(reads_as_the_codec_does(bytes.substr(0, at)));
+          for (const char byte : std::string_view("\x7F\x80\xC0\xCA\xCB\xCC\xCF\xD0\xD3\xD4\xDF\xE0\xFF"))
+            reads_as_the_codec_does(std::string(bytes).replace(at, 1, 1, byte));
+        }
+      }
     }
   }
 }
