@@ -84,12 +84,13 @@ def _to_stored(value: Any) -> Any:
 
 
 def _plain_to_stored(model: Any) -> Any:
-    fields = model.__dict__
-    if not SCALARS.issuperset(map(type, fields.values())):
-        return _to_stored(model)
-    if not fields.keys() <= model.__pydantic_fields_set__ and (absent := _unset_nones(model)):
-        return {name: value for name, value in fields.items() if name not in absent}
-    return fields
+    fields, has_none = model.__dict__, False
+    for value in fields.values():
+        if type(value) not in SCALARS:
+            return _to_stored(model)
+        has_none = has_none or value is None
+    absent = has_none and _unset_nones(model)
+    return {name: value for name, value in fields.items() if name not in absent} if absent else fields
 
 
 # For other programs. JSON has null in the place of NaN and the infinities.

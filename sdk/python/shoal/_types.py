@@ -95,7 +95,7 @@ def _empty_value(hint: Any) -> Any:
 
 def _build(hint: Any, data: Any, *, strict: bool = True) -> Any:
     """Make an object of a class that msgspec does not know. This is its `dec_hook`."""
-    if is_model(hint) or is_model(typing.get_origin(hint)):
+    if hasattr(hint, "__pydantic_validator__") or is_model(typing.get_origin(hint)):
         return _validate(adapter_of(hint), data)
     cls, stored = typing.get_origin(hint) or hint, stand_in(hint)
     if stored is None:
