@@ -64,28 +64,21 @@ bool is_shallow(const Any& value) {
   }
 }
 
-// The size of the delta's edit of `name`, if it has one.
-std::size_t edit_bytes(const Delta& delta, const std::string& name) {
-  const auto found = delta.edits.find(name);
-  if (found == delta.edits.end()) return 0;
-  const Edit& edit = found->second;
+// An edit without any effect is not sent, and has no size.
+std::size_t edit_bytes(const std::string& name, const Edit& edit) {
+  if (!edit.version && edit.seen.empty()) return 0;
   return json_bytes(name) + version_overhead_bytes * (1 + edit.seen.size()) +
          (edit.version ? json_bytes(*edit.version) : 0);
 }
 
-// Adds an update to the delta, whose sequence number is already that of the update. `base` is the writer's
-// view without this delta.
-void record(Delta& delta, const Update& update, const View& base, std::int64_t time_us) {
-  if (delta.kind == Kind::counter) {
-    delta.amount = wrapping_sum(delta.amount, update.amount);
-    return;
-  }
+// `base` is the writer's view without the delta that gets the edit. A counter has no edits.
+Edit edit_of(const Update& update, const View& base, std::uint64_t sequence, std::int64_t time_us) {
   Edit edit;
+  if (update.operation == Operation::increment) return edit;
   for (const auto& [writer, version] : base.find(update.name)) edit.seen[writer] = version.sequence;
   if (update.operation != Operation::remove && update.operation != Operation::erase)
-    edit.version = Version{delta.sequence, time_us, delta.kind == Kind::set ? Any{} : update.value};
-  delta.edits.erase(update.name);
-  if (edit.version || !edit.seen.empty()) delta.edits.emplace(update.name, std::move(edit));
+    edit.version = Version{sequence, time_us, update.operation == Operation::add ? Any{} : update.value};
+  return edit;
 }
 
 // No input may fail a turn, because the worker would restart without its backlogs.
@@ -219,7 +212,7 @@ struct Worker {
     if (sums.replica == serial) return sums;
     sums = {serial, view.sizes()};
     if (backlog == nullptr) return sums;
-    for (const auto& [name, edit] : backlog->next.edits) sums.next_bytes += edit_bytes(backlog->next, name);
+    for (const auto& [name, edit] : backlog->next.edits) sums.next_bytes += edit_bytes(name, edit);
     return sums;
   }
 
@@ -243,12 +236,15 @@ struct Worker {
     View view = base;
     if (backlog != nullptr) view.merge(backlog->next);
     const auto now = std::chrono::floor<std::chrono::microseconds>(ctx.now()).time_since_epoch();
-    Delta alone{.writer = writer, .sequence = ++sequence, .kind = kind};
-    record(alone, update, view, now.count());
+    Edit edit = edit_of(update, base, ++sequence, now.count());
+    const std::size_t bytes = edit_bytes(update.name, edit);
+    Delta alone{writer, sequence, kind, kind == Kind::counter ? update.amount : 0};
+    // In the view, the edit also replaces this writer's version in `next`.
+    if (kind != Kind::counter) (alone.edits[update.name] = edit).seen[writer] = sequence;
     Sums sums = current_sums(view, replica, backlog);
     const Sizes limits{ctx.settings<Settings>().key_kib_max * 1024, value_bytes_max};
     if (auto refusal = view.refusal_of(alone, limits, sums.view)) return refusal;
-    if (backlog != nullptr && sums.next_bytes + edit_bytes(alone, update.name) > delta_bytes_max)
+    if (backlog != nullptr && sums.next_bytes + bytes > delta_bytes_max)
       return "too many of its updates are waiting to be synchronized; try again, or run `shoal why`";
     if (std::int64_t sum = 0; __builtin_add_overflow(view.count(), alone.amount, &sum))
       return "the counter would overflow";
@@ -261,9 +257,12 @@ struct Worker {
       sums.next_bytes = 0;
     }
     next.sequence = sequence;
-    sums.next_bytes -= edit_bytes(next, update.name);
-    record(next, update, base, now.count());
-    sums.next_bytes += edit_bytes(next, update.name);
+    next.amount = wrapping_sum(next.amount, alone.amount);
+    if (kind != Kind::counter) {
+      const auto place = next.edits.try_emplace(update.name).first;
+      sums.next_bytes += bytes - edit_bytes(update.name, std::exchange(place->second, std::move(edit)));
+      if (bytes == 0) next.edits.erase(place);
+    }
     backlog->sums = sums;
     return std::nullopt;
   }

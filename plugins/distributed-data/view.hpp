@@ -5,12 +5,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "contents.hpp"
@@ -121,20 +120,24 @@ class View {
   // Visits the entries in the order of their names, which live as long as the base and the deltas.
   template <class Visit>
   void for_each(const Visit& visit) const {
-    std::set<std::reference_wrapper<const std::string>, std::less<std::string>> edited;
-    for (const Delta* delta : deltas_) {
-      for (const auto& [name, edit] : delta->edits) edited.insert(edited.end(), name);
+    std::vector<std::pair<const Delta*, std::map<std::string, Edit>::const_iterator>> cursors;
+    cursors.reserve(deltas_.size());
+    for (const Delta* delta : deltas_) cursors.emplace_back(delta, delta->edits.begin());
+    for (auto entry = base_->entries.begin(), end = base_->entries.end();;) {
+      const std::string* name = nullptr;  // the next one that a delta edits
+      for (const auto& [delta, edit] : cursors) {
+        if (edit != delta->edits.end() && (name == nullptr || edit->first < *name)) name = &edit->first;
+      }
+      for (; entry != end && (name == nullptr || entry->first < *name); ++entry)
+        visit(entry->first, entry->second);
+      if (name == nullptr) return;
+      Versions versions = entry != end && entry->first == *name ? (entry++)->second : Versions{};
+      for (auto& [delta, edit] : cursors) {
+        if (edit != delta->edits.end() && edit->first == *name)
+          (edit++)->second.apply(delta->writer, versions);
+      }
+      if (!versions.empty()) visit(*name, versions);
     }
-    auto next = edited.begin();
-    const auto visit_edited = [&] {
-      if (const Versions versions = find(*next); !versions.empty()) visit(*next, versions);
-      ++next;
-    };
-    for (const auto& [name, versions] : base_->entries) {
-      while (next != edited.end() && next->get() < name) visit_edited();
-      if (next == edited.end() || next->get() != name) visit(name, versions);
-    }
-    while (next != edited.end()) visit_edited();
   }
 
   const Contents* base_;
