@@ -120,8 +120,7 @@ Result<std::string> json_of_message_pack(std::string_view body) {
 }
 
 std::string json_of_bytes(std::string_view body) {
-  if (detail::printable(body, body.size()) == body) return Document(body).dump();
-  return base64_object(body).dump();
+  return (is_shown_as_string(body) ? Document(body) : base64_object(body)).dump();
 }
 
 }  // namespace
@@ -152,6 +151,8 @@ Result<std::string> transcode(std::string_view json, shoal_codec to, LongNumbers
       return error(ErrorCode::invalid_argument, "the message has the unknown codec {}", to);
   }
 }
+
+bool is_shown_as_string(std::string_view bytes) { return detail::printable(bytes, bytes.size()) == bytes; }
 
 Result<std::string> to_json(std::string_view body, shoal_codec from) {
   if (from == SHOAL_CODEC_BYTES) return json_of_bytes(body);

@@ -35,5 +35,7 @@ Result<std::string> transcode(std::string_view json, shoal_codec to,
 // becomes a JSON string if it is UTF-8 without control characters, and otherwise {"base64": "..."}. An empty
 // JSON or MessagePack body becomes null. Returns ErrorCode::failed if the body is invalid for its codec.
 Result<std::string> to_json(std::string_view body, shoal_codec from);
+// Whether `to_json` makes a string of a body with the codec `bytes`.
+bool is_shown_as_string(std::string_view bytes);
 
 }  // namespace shoal::management

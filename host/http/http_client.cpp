@@ -49,6 +49,7 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr std::uint32_t answer_header_bytes_max = 16 * 1024;
+constexpr std::size_t answer_read_bytes = 64 * 1024;
 
 // A line break or a space in the target would allow header injection.
 bool is_token_text(std::string_view text) {
@@ -260,6 +261,7 @@ class Call {
     parser.body_limit(options_.reply_bytes_max);
     parser.skip(has_no_body);
     beast::flat_buffer buffer;
+    buffer.reserve(answer_read_bytes);  // Beast would otherwise read 512 bytes at a time
     error_code failure;
     http::async_read(stream, buffer, parser,
                      [&failure](error_code result, std::size_t) { failure = result; });

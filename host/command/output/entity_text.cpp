@@ -1,9 +1,7 @@
 #include "host/command/output/entity_text.hpp"
 
-#include <nlohmann/json.hpp>
-
-#include "host/api/json_text.hpp"
 #include "host/api/percent.hpp"
+#include "host/command/output/json_line.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
 
@@ -14,12 +12,6 @@ std::string list_note(const management::ParkedList& list) {
   std::string note = unanswered_text(list.unanswered);
   if (list.is_truncated) note.append(note.empty() ? "" : "; ").append("there are more: raise --limit");
   return note;
-}
-
-// An `indent` of -1 gives one line.
-std::string json_lines(std::string_view json, int indent) {
-  const auto document = management::read_ordered_json(json, 2 * management::json_depth_max);
-  return (document ? document.value().dump(indent) : document.error().message) + "\n";
 }
 
 std::string entity_name(const std::string& type, const std::string& id) {
@@ -59,12 +51,12 @@ std::string pending_work_text(const management::EntityState& entity) {
 Frame state_frame(const management::EntityState& entity) {
   const std::string etag =
       entity.etag.empty() ? "the entity has no readable state" : "etag " + cell(entity.etag);
-  return {json_lines(entity.state, 2), 0, etag + pending_work_text(entity)};
+  return {indented_json(entity.state), 0, etag + pending_work_text(entity)};
 }
 
 Frame rows_frame(const management::RowsPage& page) {
   std::string text;
-  for (const std::string& row : page.rows) text += json_lines(row, -1);
+  for (const std::string& row : page.rows) text += on_one_line(row) + '\n';
   return {text, 0, page.next.empty() ? "" : "there is more: --from " + page.next + " (or raise --limit)"};
 }
 

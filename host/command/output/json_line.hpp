@@ -1,5 +1,5 @@
 #pragma once
-// on_one_line formats JSON on one line.
+// These functions change the layout of JSON text, without building its document.
 
 #include <string>
 #include <string_view>
@@ -9,5 +9,7 @@ namespace shoal::command {
 // Removes the whitespace between values, and escapes control characters. Numbers and strings keep their
 // values. Requires: `json` is valid JSON.
 std::string on_one_line(std::string_view json);
+// Likewise, but gives each member and element its own line, which ends with a line break.
+std::string indented_json(std::string_view json);
 
 }  // namespace shoal::command

@@ -63,6 +63,7 @@ const char* name_of(journal::RecordKind kind) {
 }
 
 Json json_of_bytes(std::string_view bytes) {
+  if (management::is_shown_as_string(bytes)) return bytes;
   return Json::parse(management::to_json(bytes, SHOAL_CODEC_BYTES).value());
 }
 
