@@ -36,6 +36,18 @@ bool is_cold(RowTree& tree, std::string_view entity) {
   return tree.seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER) == nullptr;
 }
 
+// Returns the last of the consecutive rows, from `first` on, that expire in [from, to). A hole ends them.
+const Row* last_expiring(const RowTree& tree, const Row& first, RowExpiry from, RowExpiry to) {
+  const Row* last = &first;
+  tree.scan(RowPosition{std::string(first.entity()), std::string(first.key())}, std::nullopt, [&](Row& next) {
+    const bool follows = !last->flags.has_hole && !next.flags.is_bound && next.entity() == first.entity();
+    if (!follows || !next.expires || next.expiry() < from || next.expiry() >= to) return false;
+    last = used(&next);
+    return true;
+  });
+  return last;
+}
+
 }  // namespace
 
 // --- Reading
@@ -53,12 +65,16 @@ Row* Rows::find(std::string_view entity, std::string_view key) {
 }
 
 const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek seek, std::int64_t time_ms) {
+  const RowExpiry expiry_min = std::max(horizon_, expiry_at(time_ms));
+  const bool ascends = seek == SHOAL_SEEK_AT_OR_AFTER || seek == SHOAL_SEEK_AFTER;
   const Row* row = seek_any(entity, key, seek);
-  while (row != nullptr && row->expires && row->expiry() < std::max(horizon_, expiry_at(time_ms))) {
+  while (row != nullptr && row->expires && row->expiry() < expiry_min) {
+    // In a backlog, a busy entity has many rows that its turns skip until the horizon has caught up.
+    if (ascends && !has_passed(row->expiry())) row = last_expiring(tree_, *row, horizon_, expiry_min);
     const std::string skipped(row->key());
     if (has_passed(row->expiry())) drop(row->view());
     if (seek == SHOAL_SEEK_EQUAL) return nullptr;
-    row = seek_any(entity, skipped, seek == SHOAL_SEEK_BEFORE ? seek : shoal_seek{SHOAL_SEEK_AFTER});
+    row = seek_any(entity, skipped, ascends ? shoal_seek{SHOAL_SEEK_AFTER} : seek);
   }
   return row;
 }
