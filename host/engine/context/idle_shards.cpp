@@ -6,8 +6,9 @@ namespace shoal::engine {
 
 namespace {
 
+constexpr std::uint64_t sleeping_shards_min = 128;  // on a smaller lane, each tick is full
 // Full ticks are spaced so that they visit this many shards for each tick, on average.
-constexpr std::uint64_t shards_a_tick = 64;
+constexpr std::uint64_t shards_a_tick = 32;
 constexpr std::uint64_t full_tick_interval_max = 50;
 constexpr std::int64_t sleep_ms_max = 3'600'000;
 
@@ -62,7 +63,8 @@ void wake_due_shards(LaneContext& ctx, std::int64_t unix_ms) {
       ++shards;
     }
   }
-  const std::uint64_t interval = std::min(shards / shards_a_tick, full_tick_interval_max);
+  const std::uint64_t interval =
+      shards < sleeping_shards_min ? 1 : std::min(shards / shards_a_tick, full_tick_interval_max);
   if (is_due) ctx.ticks.next_full = ctx.ticks.count + ctx.options.full_tick_interval.value_or(interval);
 }
 

@@ -95,15 +95,16 @@ class OrphanMonitor {
 
   static std::vector<Count> count_rows(engine::Lane& lane) {
     std::vector<Count> counts;
-    lane.core().ctx.shards.for_each([&](engine::Shard& shard) {
-      if (!shard.is_durable() || !shard.is_open()) return;
+    for (const auto& [log, durable] : lane.core().ctx.shards.durable()) {  // `for_each` would wake them
+      const engine::Shard& shard = *durable.shard;
+      if (!shard.is_open()) continue;
       for (const engine::Rows::Collection& rows : shard.journal()->rows().collections()) {
         counts.push_back({shard.type().name, rows});
       }
       for (const auto& [name, value] :
            shard.journal()->annotations().of(journal::AnnotationKind::dropping_rows))
         counts.push_back({shard.type().name, {name}, true});
-    });
+    }
     return counts;
   }
 
