@@ -31,6 +31,7 @@ constexpr std::size_t delta_bytes_max = 960 * 1024;
 constexpr std::size_t backlogs_max = 10'000;
 constexpr std::size_t drains_max = 16;
 constexpr Milliseconds resend_pause{1'000};
+constexpr std::size_t entries_per_linger_ms = 50;  // a merge takes about a fifth of that time
 
 // Running sums for one key, which spare an update a visit of all entries.
 struct Sums {
@@ -40,14 +41,18 @@ struct Sums {
   std::size_t next_bytes = 0;  // of Backlog::next
 };
 
+// Whether Backlog::next is waiting for further updates, although it could be sent.
+enum class Linger : std::uint8_t { not_begun, running, over };
+
 // The updates of one key that this host's replica may not include yet.
 struct Backlog {
   Delta sent{};                    // is repeated unchanged until the replica includes it
   Delta next{};                    // collects the updates meanwhile
   std::uint64_t synchronized = 0;  // the replica includes the key's updates up to this sequence number
   Sums sums{};
+  Linger linger = Linger::not_begun;
   SHOAL_FIELDS(Backlog, sent, next, synchronized)
-  SHOAL_TRANSIENT(Backlog, sums)
+  SHOAL_TRANSIENT(Backlog, sums, linger)
   SHOAL_DEFAULTED(Backlog, synchronized)
 };
 
@@ -88,9 +93,10 @@ struct Worker {
   std::map<std::string, Backlog> backlogs;
   Subscriptions subscriptions;
   std::vector<std::pair<std::uint64_t, ReplyToken>> drains;  // with the sequence numbers that they wait for
+  bool is_draining = false;
   Sums idle_sums;  // of the key that was last updated without a backlog
-  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains)
-  SHOAL_DEFAULTED(Worker, drains)
+  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains, is_draining)
+  SHOAL_DEFAULTED(Worker, drains, is_draining)
   SHOAL_TRANSIENT(Worker, idle_sums)
 
   static Settings configure(const Config& config) {
@@ -128,6 +134,10 @@ struct Worker {
 
   void on(Context& ctx, const Drain&) {
     if (!ctx.expects_reply()) return;
+    is_draining = true;
+    for (auto& [key, backlog] : backlogs) {
+      if (backlog.sent.empty()) send_next(ctx, key, backlog);
+    }
     if (drains.size() == drains_max) drains.erase(drains.begin());
     drains.emplace_back(sequence, ctx.reply_token());
     answer_drains(ctx);
@@ -136,7 +146,8 @@ struct Worker {
   // Only the replica confirms a delta. If a reply did, the view would go back until the replica caught up.
   void on_reply(Context& ctx, const Reply& reply) const {
     const std::string key = reply.continuation().as<Get>().key;
-    if (backlogs.contains(key)) ctx.set_timer(key, resend_pause);
+    const auto found = backlogs.find(key);
+    if (found != backlogs.end() && !found->second.sent.empty()) ctx.set_timer(key, resend_pause);
   }
 
   void on_timer(Context& ctx, const Timer& timer) {
@@ -144,6 +155,7 @@ struct Worker {
     const auto found = backlogs.find(key);
     if (found != backlogs.end() && is_pending(replica_of(ctx, key), found->second.sent))
       return send(ctx, key, found->second.sent);
+    if (found != backlogs.end()) found->second.linger = Linger::over;
     advance(ctx, key);
   }
 
@@ -276,19 +288,40 @@ struct Worker {
     });
   }
 
+  // A merge costs as much as the key is large, so a small delta of a large key first waits for further
+  // updates. Timers stop when the host begins to shut down, so nothing waits after a drain. Requires: the
+  // replica includes Backlog::sent.
+  bool lingers(Context& ctx, const std::string& key, Backlog& backlog) const {
+    const Key* const replica = replica_of(ctx, key);
+    const std::size_t entries = replica != nullptr ? replica->contents.entries.size() : 0;
+    const bool is_small =
+        backlog.next.edits.size() < entries / 16 && backlog.sums.next_bytes < delta_bytes_max / 4;
+    if (entries < entries_per_linger_ms || !is_small || is_draining || backlog.linger == Linger::over)
+      return false;
+    if (std::exchange(backlog.linger, Linger::running) == Linger::running) return true;
+    backlog.sent = {};
+    backlog.sums.replica.reset();
+    ctx.set_timer(key, Milliseconds{entries / entries_per_linger_ms});
+    return true;
+  }
+
+  static void send_next(Context& ctx, const std::string& key, Backlog& backlog) {
+    if (std::exchange(backlog.linger, Linger::not_begun) == Linger::running) ctx.cancel_timer(key);
+    backlog.sent = std::exchange(backlog.next, {});
+    backlog.sums = {};
+    send(ctx, key, backlog.sent);
+  }
+
   // Sends the next delta once the replica includes the previous one, and tells the subscribers of any change.
-  // This does not wait for a timer, because timers stop when the host begins to shut down.
   void advance(Context& ctx, const std::string& key) {
     const auto found = backlogs.find(key);
     if (found != backlogs.end() && !is_pending(replica_of(ctx, key), found->second.sent)) {
       Backlog& backlog = found->second;
       backlog.synchronized = std::max(backlog.synchronized, backlog.sent.sequence);
-      backlog.sent = std::exchange(backlog.next, {});
-      backlog.sums = {};
-      if (backlog.sent.empty()) {
+      if (backlog.next.empty()) {
         backlogs.erase(found);
-      } else {
-        send(ctx, key, backlog.sent);
+      } else if (!lingers(ctx, key, backlog)) {
+        send_next(ctx, key, backlog);
       }
       answer_drains(ctx);
     }

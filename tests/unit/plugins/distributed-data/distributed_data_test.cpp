@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <limits>
+#include <map>
 
 #include "hosts.hpp"
 
@@ -182,6 +183,37 @@ TEST_F(DistributedData, TheSizeOfAKeyFollowsItsUpdatesAndItsReplica) {
   a.kit.replicas()[key_type]["k"] = keys.describe("k");  // before its change message
   expect_refusal(put(a, "last", 100), "896 KiB");
   EXPECT_TRUE(put(a, "last", 90).ok());
+}
+
+TEST_F(DistributedData, ALargeKeyCollectsUpdatesUntilItsTimerALargeDeltaOrADrain) {
+  int count = 0;
+  const auto add = [&] { ASSERT_TRUE(a.update(Update::add("k", std::to_string(count++))).ok()); };
+  while (count < 200) add();
+  a.synchronize(keys, "k");
+  add();
+  a.pass(3ms);
+  add();
+  EXPECT_TRUE(a.outbox.empty());
+  EXPECT_FALSE(a.get("k").synchronized);
+  ASSERT_EQ(a.kit.reload("0"), Status::ok);
+  a.pass(1ms);
+  EXPECT_EQ(a.outbox.size(), 1U);
+  a.synchronize(keys, "k");
+
+  while (count < 202 + 202 / 16) add();
+  a.pass(100ms);
+  EXPECT_EQ(a.outbox.size(), 1U);
+  a.synchronize(keys, "k");
+
+  add();
+  EXPECT_TRUE(a.outbox.empty());
+  EXPECT_TRUE(a.ask("shoal.drain", std::map<std::string, int>{}).ok());
+  EXPECT_EQ(a.outbox.size(), 1U);
+  add();
+  a.synchronize(keys, "k");
+  EXPECT_TRUE(a.get("k").synchronized);
+  b.receive_replica("k", keys.describe("k"));
+  EXPECT_EQ(b.get("k").value.as<Lines>().size(), 216U);
 }
 
 TEST_F(DistributedData, AReplyCanOmitTheValue) {
