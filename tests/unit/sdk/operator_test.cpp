@@ -422,7 +422,8 @@ TEST(Windows, ClosingALongHoppingWindowSeeksEachPaneOnce) {
   turn.effects = &effects;
   turn.state = &host;
   turn.timing = SHOAL_TIMING_TIMED;
-  const detail::TypeInfo type;
+  detail::TypeInfo type;
+  type.hooks.on_alarm = true;
   Scripted entity;
   script = {};
   script.declared.windows = {"windows", hopping(100ms, 1ms)};
