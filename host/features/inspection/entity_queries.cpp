@@ -45,10 +45,13 @@ std::vector<ShardListing> list_in_memory(engine::Lane& lane, journal::TypeNumber
       ++inactive;
     }
     if (!shard.states().is_store_open()) return;
-    listing.stored = shard.journal()->log_shard();
-    shard.states().ledger().for_each([&listing](const journal::StoredState& state) {
+    const engine::StoredStates& ledger = shard.states().ledger();
+    ledger.for_each([&listing](const journal::StoredState& state) {
       if (state.revision == 0) listing.erased.emplace(state.entity);
     });
+    // Until its first write, an outdated store still has erased entities. Memory then has all the others.
+    const bool has_all = ledger.knows_ids() && ledger.stored_count() == ledger.size() - listing.erased.size();
+    if (!has_all) listing.stored = shard.journal()->log_shard();
   });
   return listings;
 }
