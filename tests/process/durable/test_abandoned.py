@@ -124,7 +124,11 @@ class Abandoned(unittest.TestCase):
         self.run_once(renamed, "registry", 3)
 
     def test_the_fallback_of_a_hot_load_recreates_no_deleted_log(self):
-        host = self.enterContext(Host(self.journal_tables(), accept_modules=True)).start_ready()
+        key = self.files / "module.key"
+        key.touch(0o600)
+        key.write_text("ab" * 32, encoding="utf-8")
+        node = {"accept_modules": True, "module_key_file": str(key)}
+        host = self.enterContext(Host(self.journal_tables(), **node)).start_ready()
         tables = {"modules": [{"path": DURABLE_MODULE}], "types.register": DURABLE}
         host.apply(tables)
         renamed = tables | {"modules": [{"path": self.renamed}], "types.registry": DURABLE}
