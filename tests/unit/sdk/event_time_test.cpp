@@ -53,7 +53,11 @@ TEST(EventTime, OnlyTheFirstTurnOfTheSameRecordReusesItsDecoding) {
                                                  &decoded);
   };
   const auto time_in_turn = [&](const detail::MessageEntry& message, const std::string& text) {
-    return detail::message_of_turn<NamedReading>(message, turn, detail::to_abi(text)).at;
+    const auto* kept = detail::take_decoded<NamedReading>(turn.decoded, message, detail::to_abi(text));
+    if (kept != nullptr) return kept->at;
+    NamedReading reading;
+    EXPECT_EQ(detail::decode_message(message, detail::to_abi(text), reading, &turn), SHOAL_STATUS_OK);
+    return reading.at;
   };
   body[7] = '2';
   ASSERT_EQ(examine(), SHOAL_STATUS_OK);
