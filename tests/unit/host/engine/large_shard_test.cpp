@@ -58,6 +58,7 @@ TEST_P(LargeShardTest, ARestartAndAFailedTurnReadOnlyTheTailOfTheLog) {
   Host& second = start(tally_, first.states);
   const std::uint64_t restart_reads = recover(second);
   EXPECT_LT(journal_of(second).log().total_bytes(), 200'000U);
+  ask(second, "large8");  // or the failed turn would revert to the state that it has loaded
   std::uint64_t failure_reads = log_reads(second);
   ask(second, "large8", "+!");
   EXPECT_EQ(ask(second, "large8"), std::string(10'000, 'x') + "tail");
