@@ -138,7 +138,7 @@ class Replicas(sharding_rows.Sharding):
         tables = {
             "modules": [{"path": str(self.build / "modules" / "distributed-data.so")}],
             "types.distributed-data": {**worker, "reads": [key_type]},
-            f"types.{key_type}": {"replicated": True},
+            f"types.{key_type}": {"replicated": True, "durability": "state"},
         }
 
         def rate(host, updates):
