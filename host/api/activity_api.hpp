@@ -21,6 +21,7 @@ struct HostReport {
   std::uint64_t issues_omitted = 0;
   EventTimeStatus event_time{};
   std::vector<EdgeActivity> edges{};
+  bool is_rejecting = false;
 };
 
 inline constexpr std::int64_t history_period_ms = 10'000;

@@ -5,7 +5,28 @@
 #include <tuple>
 #include <utility>
 
+#include "host/api/issue_codes.hpp"
+
 namespace shoal::management {
+namespace {
+
+// Adds the issue's count to another host's report of it, if there is one.
+bool add_issue_count(const HealthIssue& issue, std::vector<HealthIssue>& reports) {
+  if (!issue.count) return false;
+  const IssueCode* code = find_issue_code(issue.code);
+  if (code == nullptr || code->message.find("{count}") == std::string_view::npos) return false;
+  for (HealthIssue& sum : reports) {
+    if (!sum.count || sum.code != issue.code || sum.about != issue.about) continue;
+    *sum.count += *issue.count;
+    sum.type = sum.about;
+    sum.message.clear();
+    add_default_texts(sum);
+    return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 void sort_worst_first(std::vector<HealthIssue>& issues) {
   std::stable_sort(issues.begin(), issues.end(), [](const HealthIssue& left, const HealthIssue& right) {
@@ -15,6 +36,7 @@ void sort_worst_first(std::vector<HealthIssue>& issues) {
   std::map<std::tuple<std::string, std::string, std::string>, std::string> first_hosts;
   std::vector<HealthIssue> distinct;
   for (HealthIssue& issue : issues) {
+    if (add_issue_count(issue, distinct)) continue;
     // Hosts differ in their figures for a late partition, and may differ in its cause while its shard moves.
     const auto key = issue.lag_ms ? std::tuple(issue.about, std::string(), std::string())
                                   : std::tuple(issue.about, issue.code, issue.message);
@@ -42,6 +64,7 @@ void describe(Fields& fields, HealthIssue& issue) {
       .add("catch_up_ms", issue.catch_up_ms,
            "For a late partition, the estimated time until it has no lag. Absent if it is not catching up.")
       .optional();
+  fields.add("count", issue.count, "The number in the message, if it is summed over the hosts.").optional();
 }
 
 }  // namespace shoal::management

@@ -28,6 +28,7 @@ struct HealthIssue {
   std::string since{};
   std::optional<std::int64_t> lag_ms{};
   std::optional<std::int64_t> catch_up_ms{};
+  std::optional<std::uint64_t> count{};  // requires that the message of the code has {count}
   // The remaining members say what the issue affects. They do not leave the host that reports it.
   std::string type{};                   // empty if the issue is not specific to an entity type
   std::vector<std::uint32_t> shards{};  // empty if it is not specific to some of the type's shards
@@ -39,7 +40,7 @@ inline constexpr std::array<std::string_view, 2> level_names{"warning", "error"}
 void describe(Fields& fields, HealthIssue& issue);
 
 // Sorts errors before warnings, and then by descending lag and by age. Of an issue that several hosts report,
-// only the first report is kept.
+// only the first report is kept, with the sum of their counts.
 void sort_worst_first(std::vector<HealthIssue>& issues);
 
 }  // namespace shoal::management

@@ -85,6 +85,7 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "let the producer write its timestamps and event times in milliseconds"},
     // Entities and modules.
     {.code = "records_reordered",
+     .message = "type {type}: at least {count} of its records have run out of order",
      .cause =
          "their keys have been in several partitions, and newer records ran first, so states may be stale",
      .next_step =
@@ -110,6 +111,7 @@ constexpr IssueCode all_issue_codes[] = {
                   "ends a minute after the last failure",
      .command = "shoal dead-letters"},
     {.code = "dead_letters_full",
+     .message = "type {type}: {count} of its shards accept no reliable tells",
      .cause =
          "their logs hold the maximum of dead letters without a topic, so input that could add more waits",
      .next_step = "replay or discard the dead letters; then set types.{type}.dead_letter_topic, or "
@@ -129,6 +131,7 @@ constexpr IssueCode all_issue_codes[] = {
                   "'shoal type resume {type} --keep-rejecting'",
      .command = "shoal dead-letters"},
     {.code = "parked_entities",
+     .message = "type {type} has {count} parked {entities}",
      .cause = "their turns have failed, or an operator or the configuration has parked them",
      .next_step = "see why each one is parked, fix that, and unpark it",
      .command = "shoal entity parked {type}"},
@@ -137,6 +140,7 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "read the errors, and fix the module or its configuration",
      .command = "shoal dead-letters recent"},
     {.code = "retrying_asks_full",
+     .message = "type {type}: messages to {count} of its shards wait",
      .cause = "the memory for open asks with retry_for is used up",
      .next_step = "repair the service that they call, or skip the asks",
      .command = "shoal status"},
@@ -214,6 +218,9 @@ constexpr IssueCode all_issue_codes[] = {
      .message = "a sink's newest settings or schema are not in effect",
      .next_step = "repair what the cause names, or roll the application back; the host retries",
      .command = "shoal app show"},
+    {.code = "metric_overflow",
+     .message = "a metric has too many label values, so new ones are counted together",
+     .next_step = "deploy a version of the module whose labels have few values, and no ids"},
     {.code = "sink_missing",
      .message = "the application lacks a sink that a type declares, so turns that emit to it fail",
      .next_step = "add a [[sinks]] entry with that name and its topic",
@@ -467,7 +474,10 @@ void add_default_texts(HealthIssue& issue) {
   const IssueCode* defaults = find_issue_code(issue.code);
   if (defaults == nullptr) return;
   const auto fill = [&issue](std::string& text, std::string_view pattern) {
-    if (text.empty()) text = fmt::format(fmt::runtime(pattern), fmt::arg("type", issue.type));
+    if (!text.empty()) return;
+    const std::uint64_t count = issue.count.value_or(0);
+    text = fmt::format(fmt::runtime(pattern), fmt::arg("type", issue.type), fmt::arg("count", count),
+                       fmt::arg("entities", count == 1 ? "entity" : "entities"));
   };
   fill(issue.message, defaults->message);
   fill(issue.cause, defaults->cause);

@@ -9,7 +9,8 @@
 
 namespace shoal::management {
 
-// In the texts, {type} stands for the issue's entity type.
+// In the texts, {type} stands for the issue's entity type, {count} for its count, and {entities} for the
+// singular or the plural of that word. An issue with a count is about a type.
 struct IssueCode {
   std::string_view code;
   std::string_view message{};

@@ -30,6 +30,14 @@ void describe(Fields& fields, TypeActivity& type) {
   fields.add("memory_bytes", type.memory_bytes,
              "An estimate of its memory on all hosts, including standbys.");
   fields.add("disk_bytes", type.disk_bytes, "An estimate of its space in their state stores.");
+  fields
+      .add("stored_entities", type.stored_entities,
+           "An estimate of a durable type's entities, active or not.")
+      .optional();
+  fields
+      .add("journal_bytes", type.journal_bytes,
+           "The size of its shards' logs, from their last checkpoints on.")
+      .optional();
 }
 
 void describe(Fields& fields, SinkActivity& sink) {
@@ -86,6 +94,8 @@ void describe(Fields& fields, Overview& overview) {
   fields.add("cluster_version", overview.cluster_version, "The active cluster version.");
   fields.add("host", overview.host, "The name of the host that answered.");
   fields.add("issues", overview.issues, "The worst health issues of all members, worst first.");
+  fields.add("rejecting", overview.is_rejecting, "Whether there was a dead letter in the last minute.")
+      .optional();
   fields.add("issues_omitted", overview.issues_omitted,
              "Whether `GET /v1/why` has more, and about how many.");
   fields.add("totals", overview.totals, "The cluster's totals.");

@@ -76,6 +76,8 @@ struct TypeActivity {
   std::uint64_t unassigned = 0;
   std::uint64_t memory_bytes = 0;
   std::uint64_t disk_bytes = 0;
+  std::uint64_t stored_entities = 0;
+  std::uint64_t journal_bytes = 0;
 };
 
 void describe(Fields& fields, TypeActivity& type);
@@ -160,6 +162,7 @@ struct Overview {
   EventTimeStatus event_time{};
   std::vector<EdgeActivity> edges{};
   std::uint32_t cluster_version = 1;
+  bool is_rejecting = false;
 };
 
 void describe(Fields& fields, Overview& overview);

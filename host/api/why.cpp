@@ -26,6 +26,9 @@ void describe(Fields& fields, Why& why) {
   fields.add("facts", why.facts, "The state of the subject.");
   fields.add("event_time", why.event_time, "The timed types and sources that are connected to the subject.");
   fields.add("issues", why.issues, "The health issues that affect the subject, worst first.");
+  fields.add("found", why.is_found, "Whether the entity exists. Absent if its shard cannot tell.").optional();
+  fields.add("paused_sources", why.paused_sources, "The subject's paused sources. A pause is not an issue.")
+      .optional();
   fields.add("unanswered", why.unanswered, "The members that did not reply within a second.");
 }
 

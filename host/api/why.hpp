@@ -2,6 +2,7 @@
 // This file declares the HTTP endpoint that says what is wrong in a cluster, or with one of its parts.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,8 @@ struct Why {
   std::vector<HealthIssue> issues{};
   std::vector<UnansweredMember> unanswered{};
   EventTimeStatus event_time{};
+  std::optional<bool> is_found{};
+  std::vector<std::string> paused_sources{};
 };
 
 void describe(Fields& fields, Why& why);

@@ -361,6 +361,9 @@ void print_management() {
   report.edges = {{{"account", Edge::Kind::records, "out"}, 10}};
   report.types.back().memory_bytes = 11;
   report.types.back().disk_bytes = 12;
+  report.types.back().stored_entities = 13;
+  report.types.back().journal_bytes = 14;
+  report.is_rejecting = true;
   sample("overview", report, decode_report, encode_report);
   sample("overview.history", std::vector<PeriodTotals>{{8, report.totals}}, decode_history, encode_history);
 }

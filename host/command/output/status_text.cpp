@@ -12,6 +12,8 @@ using Json = nlohmann::ordered_json;
 std::string latency_text(const Json& document) {
   const auto latency = document.find("record_latency");
   if (latency == document.end() || !latency->is_object()) return "";
+  const auto median = latency->find("p50_us");
+  if (median != latency->end() && *median == 0) return "record latency: no recent records\n";
   return "record latency: p50 " + cell_of(*latency, "p50_us") + " us, p99 " + cell_of(*latency, "p99_us") +
          " us\n";
 }

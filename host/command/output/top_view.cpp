@@ -54,24 +54,28 @@ std::string top_headline(const Overview& overview) {
     entities += type.entities;
   }
   std::string text =
-      fmt::format("host {}{}: {} of {} hosts, {} shards, {} entities\n", printable(overview.host),
+      fmt::format("host {}{}: {} of {} hosts, {} shards, {} active entities\n", printable(overview.host),
                   overview.cluster.empty() ? "" : " of cluster " + printable(overview.cluster), answering,
                   overview.hosts.size(), shards, entities);
   for (const management::UnansweredMember& member : overview.unanswered)
     text += printable(fmt::format("! no reply from {}: {}", member.name, member.reason)) + "\n";
   for (const management::HealthIssue& issue : overview.issues) text += "! " + printable(issue.message) + "\n";
   if (overview.issues_omitted > 0) text += "! there are more issues: run 'shoal why'\n";
+  for (const management::SourceActivity& source : overview.sources) {
+    if (source.state == "paused") text += "! source " + printable(source.name) + " is paused\n";
+  }
   return text;
 }
 
 Rows totals_rows(const management::Totals& now, const management::TotalsHistory& history) {
-  return {{"TOTAL", "NOW", "LAST HOUR"},
-          {"records in", rate_text(now.records_in) + "/s", sparkline(history.records_in)},
-          {"records done", rate_text(now.records_done) + "/s", sparkline(history.records_done)},
-          {"messages", rate_text(now.messages) + "/s", sparkline(history.messages)},
-          {"dead letters", rate_text(now.dead_letters) + "/s", sparkline(history.dead_letters)},
-          {"lag", lag_text(now.lag_ms), sparkline(history.lag_ms)},
-          {"p99 latency", fmt::format("{} us", now.p99_us), sparkline(history.p99_us)}};
+  return {
+      {"TOTAL", "NOW", "LAST HOUR"},
+      {"records in", rate_text(now.records_in) + "/s", sparkline(history.records_in)},
+      {"records done", rate_text(now.records_done) + "/s", sparkline(history.records_done)},
+      {"messages", rate_text(now.messages) + "/s", sparkline(history.messages)},
+      {"dead letters", rate_text(now.dead_letters) + "/s", sparkline(history.dead_letters)},
+      {"lag", lag_text(now.lag_ms), sparkline(history.lag_ms)},
+      {"p99 latency", now.p99_us == 0 ? "-" : fmt::format("{} us", now.p99_us), sparkline(history.p99_us)}};
 }
 
 std::string pipeline_tables(const Overview& overview) {
@@ -80,12 +84,13 @@ std::string pipeline_tables(const Overview& overview) {
     sources.push_back({source.name, source.type, source.state, rate_text(source.records_in),
                        std::to_string(source.lag), lag_text(source.lag_ms)});
   }
-  Rows types{{"TYPE", "VERSION", "SHARDS", "NO HOME", "ENTITIES", "PARKED"}};
+  Rows types{{"TYPE", "VERSION", "SHARDS", "NO HOME", "ACTIVE", "STORED", "PARKED"}};
   for (const management::TypeActivity& type : overview.types) {
     const std::string next = fmt::format("{} ({} %) | ", type.next_version, type.share);
     types.push_back({type.name, (type.next_version.empty() ? "" : next) + cell(type.version),
                      std::to_string(type.shards), std::to_string(type.unassigned),
-                     std::to_string(type.entities), std::to_string(type.parked)});
+                     std::to_string(type.entities), std::to_string(type.stored_entities),
+                     std::to_string(type.parked)});
   }
   Rows sinks{{"SINK", "TOPIC", "EMITTED/S"}};
   for (const management::SinkActivity& sink : overview.sinks)
@@ -95,7 +100,7 @@ std::string pipeline_tables(const Overview& overview) {
 }
 
 Rows host_rows(const Overview& overview) {
-  Rows rows{{"HOST", "STATUS", "BUSY", "TURNS/S", "ENTITIES", "SHARDS"}};
+  Rows rows{{"HOST", "STATUS", "BUSY", "TURNS/S", "ACTIVE", "SHARDS"}};
   for (const management::HostActivity& host : overview.hosts) {
     std::string cells;
     for (const char symbol : host.cells) {

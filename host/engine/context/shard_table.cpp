@@ -273,6 +273,7 @@ void ShardTable::publish_loads() const {
       ShardLoad& load = loads[shard.id().value];
       count(load.work_ns, shard.work().take_ns());
       load.entities.store(shard.entity_count(), std::memory_order_relaxed);
+      load.stored_entities.store(shard.stored_count(), std::memory_order_relaxed);
       load.memory_bytes.store(shard.memory_bytes(), std::memory_order_relaxed);
       load.log_bytes.store(shard.is_durable() ? shard.journal()->checkpoint().log_bytes() : 0,
                            std::memory_order_relaxed);

@@ -225,7 +225,8 @@ struct ShardLoad {
   std::atomic<std::uint64_t> memory_bytes{0};
   std::atomic<std::uint64_t> log_bytes{0};  // how much of the log the shard's next host would have to replay
   std::atomic<ShardWait> wait{};
-  std::atomic<std::uint64_t> entities{0};  // the active ones
+  std::atomic<std::uint64_t> entities{0};         // the active ones
+  std::atomic<std::uint64_t> stored_entities{0};  // see Shard::stored_count
 };
 using ShardLoads = std::vector<ShardLoad>;  // the loads of one type, indexed by shard
 

@@ -455,6 +455,7 @@ void EntityLife::destroy_object(Entity& entity) {
   // A thread of the pool has destroyed the object of a type that blocks.
   if (!context_.blocks()) context_.type_of(entity).behaviour.destroy(ShardEntities::slot(entity));
   context_.object_gone(entity.side());
+  context_.notify_followers(entity.hash());
   const Attachment* attachment = entities_.attachment_of(entity);
   if (attachment == nullptr || attachment->mode != EntityMode::stopping) activity_.remove(entity);
 }
@@ -495,6 +496,7 @@ void EntityLife::detach(Entity& entity) {
 
 void EntityLife::erased(std::string_view id) {
   const std::uint64_t hash = hash_of(id);
+  context_.notify_followers(hash);
   snapshots_.erase(id, hash);
   reloads_.cancel(id);
   unrecovered_.forget(id);
@@ -503,7 +505,7 @@ void EntityLife::erased(std::string_view id) {
   if (entity == nullptr) return;
   entities_.count_erasure();
   if (entities_.is_made(*entity)) destroy_object(*entity);
-  ShardEntities::durable(*entity) = {};
+  entities_.set_durable(*entity, {});
   if (Attachment* attachment = entities_.attachment_of(*entity)) {
     attachment->returned.reset();
     attachment->is_reread = false;

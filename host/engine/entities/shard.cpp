@@ -417,13 +417,27 @@ void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   wakeups_.states_fetched(turn, outcome);
 }
 
-Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) {
+bool Shard::has(std::string_view id) const {
   const std::uint64_t hash = hash_of(id);
-  const journal::SharedState state = states_.ledger().find(id);
-  const bool exists = entities_.find(id, hash) != nullptr || (state != nullptr && state->revision > 0) ||
-                      states_.ledger().is_in_store(id, hash) || unrecovered_.find(id) != nullptr ||
-                      context_.memory->failures.is_parked(id) || guard().parked().contains(id) ||
-                      journal()->tables().has(id);
+  if (entities_.find(id, hash) != nullptr || context_.memory->failures.is_parked(id) ||
+      guard().parked().contains(id))
+    return true;
+  if (!is_durable()) return false;
+  const auto state = states_.ledger().peek(id, hash);
+  return (state && state->revision > 0) || states_.ledger().is_in_store(id, hash) ||
+         unrecovered_.find(id) != nullptr || journal()->tables().has(id);
+}
+
+// Without a store, a state leaves the ledger when its entity is activated.
+std::uint64_t Shard::stored_count() const {
+  if (!is_durable()) return 0;
+  const StoredStates& states = states_.ledger();
+  return states.has_store() ? states.stored_count() + entities_.uncounted()
+                            : states.size() + entities_.size();
+}
+
+Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) {
+  const bool exists = has(id);
   if (journal()->store().has_failed())
     return error(ErrorCode::unavailable, "{}: try again", why_store_failed);
   if (!exists) return error(ErrorCode::not_found, "no entity of type {} has this id", type().name);

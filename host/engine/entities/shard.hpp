@@ -293,6 +293,9 @@ class Shard {
   Result<std::string> describe(std::string_view id) const;
   // Like the overload above, but works for any type. A blocking type answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
+  // Whether the shard has anything of the entity. It may wait for the state store, and returns true if that
+  // fails. Requires: the shard is open.
+  bool has(std::string_view id) const;
   // Whether the shard is open and the entity has no object, so that its stored state is current.
   bool is_inactive(std::string_view id) const;
   // Describes an inactive entity from its stored state, without activating it.
@@ -305,6 +308,8 @@ class Shard {
 
   const ShardEntities& entities() const { return entities_; }
   std::uint64_t entity_count() const { return entities_.size(); }
+  // Estimates the number of a durable shard's entities, active or not. It is 0 for other shards.
+  std::uint64_t stored_count() const;
   // Estimates the shard's memory use. The heap memory of the module's objects is approximated by their
   // serialized size in a checkpoint.
   std::uint64_t memory_bytes() const;

@@ -170,6 +170,10 @@ class ShardContext : public ShardOptions {
   void direct_outputs(Turn& turn) const;
   // Passes the entity and its limits to the turn. `attachment` is the entity's Attachment, or null.
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
+  // Tells the entity's followers, if it has any, that its state may change. `hash` is the hash_of its id.
+  void notify_followers(std::uint64_t hash) const {
+    if (shared_state->followed.may_have(hash)) shared_state->followed.notify(type_number, hash);
+  }
   // Lets other threads observe the running turn for as long as the returned object exists.
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
     return {shared_state->turn_watch, type_number, entity_id, id};
@@ -197,7 +201,7 @@ class ShardContext : public ShardOptions {
   std::unique_ptr<VolatileLedgers> volatile_;  // null if the shard has a journal
   mutable ShardFlags flags_;
   mutable CircuitBreaker breaker_{policy.breaker};
-  mutable CrashGuard guard_{type_number, id, policy.parked};
+  mutable CrashGuard guard_{type_number, type->name, id, policy.parked};
   mutable DeferredTurns deferred_;
   mutable RetryingEntities retrying_;
   mutable OrderedAsks ordered_asks_{shared_state->ordered_ask_bytes};
@@ -266,6 +270,9 @@ template <Work work>
   of_turn.retained = {attachment == nullptr ? 0 : attachment->retained_bytes,
                       memory->retained_message_bytes()};
   of_turn.timers = attachment == nullptr ? 0 : attachment->timers.size();
+  // A pool also describes entities in turns, so PoolTurns decides for a blocking type.
+  if (shared_state->followed.may_have(entity.hash()) && !blocks()) [[unlikely]]
+    notify_followers(entity.hash());
 }
 
 inline MessageBody ShardContext::body_of(const Input& input) const {

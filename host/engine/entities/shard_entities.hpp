@@ -60,7 +60,10 @@ class ShardEntities : private EntityTable {
     return entity;
   }
   // Requires: the entity has no object and no attachment.
-  using EntityTable::erase;
+  void erase(Entity& entity) {
+    if (is_durable_) uncounted_ -= durable(entity).is_uncounted;
+    EntityTable::erase(entity);
+  }
   // Counts a durable entity that was erased while it was in the table. `free_erased` shrinks the table once
   // there have been enough of them to pay for that, and then returns true.
   void count_erasure() { ++erasures_; }
@@ -105,12 +108,25 @@ class ShardEntities : private EntityTable {
   static const DurableState& durable(const Entity& entity) {
     return *reinterpret_cast<const DurableState*>(&entity + 1);
   }
+  // These two are the only ways to change DurableState::is_uncounted. They return the former value.
+  bool set_uncounted(Entity& entity, bool is_uncounted) {
+    const bool was_uncounted = std::exchange(durable(entity).is_uncounted, is_uncounted);
+    uncounted_ = uncounted_ + is_uncounted - was_uncounted;
+    return was_uncounted;
+  }
+  DurableState set_durable(Entity& entity, const DurableState& state) {
+    uncounted_ = uncounted_ + state.is_uncounted - durable(entity).is_uncounted;
+    return std::exchange(durable(entity), state);
+  }
+  // The number of entities that have the flag.
+  std::uint64_t uncounted() const { return uncounted_; }
 
  private:
   bool is_durable_;
   // The attachments, indexed by Entity::attachment. Null entries are free.
   ChunkedArray<std::unique_ptr<Attachment>> attachments_;
   ChunkedArray<std::uint32_t> free_attachments_;
+  std::uint64_t uncounted_ = 0;
   std::uint64_t erasures_ = 0;  // since the table last shrank
 };
 

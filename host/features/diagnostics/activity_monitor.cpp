@@ -72,7 +72,8 @@ void ActivityMonitor::sample() {
 std::vector<management::ShardCounters> ActivityMonitor::shard_counters(const engine::OpenType& type) const {
   std::vector<management::ShardCounters> all;
   for (const engine::ShardLoad& load : *type.loads)
-    all.push_back({!options_.config->get()->cluster.is_on(), load.work_ns, load.entities});
+    all.push_back({!options_.config->get()->cluster.is_on(), load.work_ns, load.entities,
+                   load.stored_entities, load.log_bytes});
   const auto view = options_.shards->view();
   if (!view) return all;
   for (const auto& [key, shard] : view->shards) {

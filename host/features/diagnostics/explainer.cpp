@@ -114,26 +114,28 @@ management::EventTimeStatus part_of(management::EventTimeStatus all, const confi
   return all;
 }
 
-// `done` runs on the shard's lane, or never if that is stuck.
-void check_parked(engine::LaneGroup& lanes, const engine::OpenType& type, ShardId shard, std::string id,
-                  std::function<void(bool is_parked)> done) {
-  lanes.lane(type, shard)
-      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](engine::Lane& lane) {
-        const engine::Shard* const home = lane.find_shard(number, shard);
-        done(home != nullptr &&
-             (home->guard().is_parked(id) || lane.find_memory(number)->failures.is_parked(id)));
-      });
+// A pause is a fact, not an issue. An empty `type` stands for all types.
+void add_pauses(const management::Status& status, std::string_view type, Why& why) {
+  for (const management::SourceStatus& source : status.sources) {
+    if (source.state != "paused" || (!type.empty() && source.type != type)) continue;
+    why.paused_sources.push_back(source.name);
+    // The answer for a shard has the states of all its sources.
+    if (why.kind <= Why::Kind::type) why.facts.push_back({"source " + source.name, source.state});
+  }
 }
 
 }  // namespace
 
 struct Explainer::Pending {
   // Replies unless it has replied already. `is_parked` is empty if the lane has not answered.
-  void reply(std::optional<bool> is_parked) {
+  void reply(std::optional<bool> is_parked, std::optional<bool> is_found = std::nullopt) {
     if (has_replied.exchange(true)) return;
+    if (if_parked.empty() && !is_parked.has_value()) is_parked = false;
     if (is_parked == true) {
       for (HealthIssue& issue : if_parked) why.issues.push_back(std::move(issue));
     }
+    why.is_found = is_found;
+    if (is_found == false) why.facts.push_back({"entity", "not found"});
     why.facts.push_back({"parked", !is_parked   ? "unknown, because its lane is busy"
                                    : *is_parked ? "yes"
                                                 : "no"});
@@ -156,6 +158,7 @@ void Explainer::explain(const std::string& about, const management::Status& stat
   why.event_time = subject.kind == Kind::cluster
                        ? status.event_time
                        : part_of(status.event_time, pipeline_of(*options_.config->get(), subject.type));
+  add_pauses(status, subject.type, why);
   if (subject.kind == Kind::cluster) {
     why.issues = status.issues;
     why.facts.push_back({status.node, host_text(status)});
@@ -166,7 +169,7 @@ void Explainer::explain(const std::string& about, const management::Status& stat
   } else if (subject.kind == Kind::type) {
     explain_type(subject, status, why);
   } else if (explain_shard(subject, status, why) && subject.kind == Kind::entity) {
-    return add_parked(subject, std::move(why), std::move(done));
+    return ask_lane(subject, std::move(why), std::move(done));
   }
   done(std::move(why));
 }
@@ -432,11 +435,12 @@ std::string Explainer::activity_text(const TurnSampler::Profile& profile) const 
 }
 
 // The type's warning about parked entities applies only if this entity is one of them.
-void Explainer::add_parked(const Subject& entity, Why why, management::Callback<Why> done) {
+void Explainer::ask_lane(const Subject& entity, Why why, management::Callback<Why> done) {
   const auto pending = std::make_shared<Pending>();
   for (HealthIssue issue : why.issues) {
     if (issue.code != parked_code) continue;
     issue.about = management::entity_subject(entity.type, entity.shard, entity.name, entity.name.size());
+    issue.count.reset();
     issue.message = fmt::format("{} {} is parked", entity.type, management::percent_encode(entity.name));
     issue.cause = "its turns have failed, or an operator or the configuration has parked it";
     pending->if_parked.push_back(std::move(issue));
@@ -445,18 +449,26 @@ void Explainer::add_parked(const Subject& entity, Why why, management::Callback<
   pending->why = std::move(why);
   pending->done = std::move(done);
   const auto type = options_.types->find(entity.type);
-  if (pending->if_parked.empty() || type == nullptr || entity.shard >= type->shard_count)
-    return pending->reply(false);
+  if (type == nullptr || entity.shard >= type->shard_count) return pending->reply(false);
   pending->deadline_ms = process::steady_ms() + lane_reply_timeout_ms;
   {
     const std::lock_guard lock(mutex_);
     pending_.push_back(pending);
   }
   // The queue of a lane that hangs keeps only a weak reference.
-  check_parked(*options_.lanes, *type, ShardId{entity.shard}, entity.name,
-               [weak = std::weak_ptr(pending)](bool is_parked) {
-                 if (const auto call = weak.lock()) call->reply(is_parked);
-               });
+  const ShardId shard{entity.shard};
+  options_.lanes->lane(*type, shard)
+      .put([weak = std::weak_ptr(pending), number = type->number, shard,
+            id = entity.name](engine::Lane& lane) {
+        const auto call = weak.lock();
+        if (call == nullptr) return;
+        const engine::Shard* const home = lane.find_shard(number, shard);
+        if (home == nullptr) return call->reply(false);
+        const bool is_parked =
+            home->guard().is_parked(id) || lane.find_memory(number)->failures.is_parked(id);
+        if (!home->is_open() || home->is_closing()) return call->reply(is_parked);
+        call->reply(is_parked, home->has(id));
+      });
 }
 
 }  // namespace shoal::control

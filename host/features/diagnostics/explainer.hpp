@@ -2,8 +2,8 @@
 // Explainer gives this host's part of the answer to GET /v1/why: the facts that the host knows about a
 // subject, and those of its health issues that affect the subject. The route merges the parts of all members.
 //
-// The answer is built from counters and snapshots. Only the question whether an entity is parked goes to a
-// lane, and it is left open if the lane does not reply in time. [any-thread]
+// The answer is built from counters and snapshots. Only the questions whether an entity exists and is parked
+// go to a lane, and they are left open if the lane does not reply in time. [any-thread]
 
 #include <cstdint>
 #include <functional>
@@ -66,7 +66,7 @@ class Explainer {
   void add_threads(const Subject& shard, const engine::OpenType& type, management::Why& why) const;
   void add_busy_threads(management::Why& why) const;
   std::string activity_text(const TurnSampler::Profile& profile) const;
-  void add_parked(const Subject& entity, management::Why why, management::Callback<management::Why> done);
+  void ask_lane(const Subject& entity, management::Why why, management::Callback<management::Why> done);
 
   const Options options_;
   std::mutex mutex_;

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "host/api/issue_codes.hpp"
 #include "host/api/issue_text.hpp"
 #include "host/api/percent.hpp"
 #include "host/config/type_settings.hpp"
@@ -114,12 +115,13 @@ void add_waiting_entities(const engine::OpenType& type, std::vector<management::
 
 void add_type_warnings(const engine::OpenType& type, const config::Config& config,
                        std::vector<management::HealthIssue>& issues) {
-  if (const std::uint64_t parked = type.sum(&engine::TypeCounters::parked); parked > 0) {
-    issues.push_back({.code = "parked_entities",
-                      .message = fmt::format("type {} has {} parked {}", type.name, parked,
-                                             parked == 1 ? "entity" : "entities"),
-                      .type = type.name});
-  }
+  const auto add_counted = [&](const char* code, std::uint64_t count) {
+    if (count == 0) return;
+    issues.push_back({.code = code, .count = count, .type = type.name});
+    management::add_default_texts(issues.back());
+    issues.back().message += " on this host";
+  };
+  add_counted("parked_entities", type.sum(&engine::TypeCounters::parked));
   add_waiting_entities(type, issues);
   if (type.sum(&engine::TypeCounters::state_outside_events) > 0) {
     issues.push_back({.code = "state_outside_events",
@@ -127,27 +129,12 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
                           "type {} is event-sourced, but its handlers change its state directly", type.name),
                       .type = type.name});
   }
-  const std::uint64_t reordered = type.sum(&engine::TypeCounters::reordered_in_logs);
-  if (reordered > 0 && config::settings_of(config, type.name).source_order == "timestamp") {
-    issues.push_back({.code = "records_reordered",
-                      .message = fmt::format("type {}: at least {} of its records have run out of order",
-                                             type.name, reordered),
-                      .type = type.name});
-  }
+  if (config::settings_of(config, type.name).source_order == "timestamp")
+    add_counted("records_reordered", type.sum(&engine::TypeCounters::reordered_in_logs));
   if (std::string failure = worker_failure(type); !failure.empty())
     issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
-  if (const std::uint64_t blocked = type.sum(&engine::TypeCounters::shards_blocked); blocked > 0) {
-    issues.push_back(
-        {.code = "retrying_asks_full",
-         .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
-         .type = type.name});
-  }
-  if (const std::uint64_t full = type.sum(&engine::TypeCounters::shards_full_of_letters); full > 0) {
-    issues.push_back(
-        {.code = "dead_letters_full",
-         .message = fmt::format("type {}: {} of its shards accept no reliable tells", type.name, full),
-         .type = type.name});
-  }
+  add_counted("retrying_asks_full", type.sum(&engine::TypeCounters::shards_blocked));
+  add_counted("dead_letters_full", type.sum(&engine::TypeCounters::shards_full_of_letters));
   add_request_window_warning(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
     const auto turn = type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());

@@ -146,7 +146,7 @@ class Failures(unittest.TestCase):
     def test_why_explains_an_entity_behind_a_lane_that_hangs(self):
         host = self.start_host(turn_warning="300ms", policy={"on_failure": "park"})
         code, out, _ = host.shoal("why", "trouble", "c")
-        self.assertEqual((0, "nothing is wrong with trouble c"), (code, out.splitlines()[0]))
+        self.assertEqual((0, "trouble c was not found"), (code, out.splitlines()[0]))
         self.assertEqual(1, host.shoal("ask", "trouble", "c", "fail", '"told so"')[0])
         fifo = host.folder / "fifo"
         os.mkfifo(fifo)

@@ -57,11 +57,11 @@ Side EntitySnapshots::adapt(const Turn& turn, Entity& entity, Side side) {
 }
 
 std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
-  ShardEntities::durable(entity) = {};
+  entities_.set_durable(entity, {});
   drop_copy();
   const journal::SharedState stored = state_at_hand(entity);
   if (Attachment* attachment = entities_.attachment_of(entity)) attachment->returned.reset();
-  ShardEntities::durable(entity).is_uncounted = stored == nullptr;
+  entities_.set_uncounted(entity, stored == nullptr);
   if (stored == nullptr) return std::nullopt;
   const shoal_status status = context_.type_of(entity).behaviour.load(
       ShardEntities::slot(entity), stored->version, to_bytes(std::string_view(stored->bytes)));
@@ -103,7 +103,7 @@ journal::StoredState EntitySnapshots::saved(const Entity& entity) const {
 }
 
 void EntitySnapshots::store(Entity& entity, journal::StoredState state, std::uint64_t needs) {
-  if (std::exchange(ShardEntities::durable(entity).is_uncounted, false)) states_.ledger().count_new();
+  if (entities_.set_uncounted(entity, false)) states_.ledger().count_new();
   state.as_of = states_.position();
   states_.retain(state, entity.hash(), needs);
 }
@@ -154,7 +154,7 @@ void EntitySnapshots::copy_if_unchanged(Entity& entity) {
 }
 
 bool EntitySnapshots::revert(Entity& entity) {
-  DurableState& state = ShardEntities::durable(entity);
+  const DurableState& state = ShardEntities::durable(entity);
   auto before = context_.journal->staged_state(state);
   if (const auto version = std::exchange(copy_.version, std::nullopt))
     before = journal::StoredState{{}, state.revision, *version, text_in(copy_.bytes)};
@@ -162,7 +162,7 @@ bool EntitySnapshots::revert(Entity& entity) {
     store(entity, {entity.id(), state.revision, before->version, before->bytes}, StoredStates::not_appended);
     return true;
   }
-  if (std::exchange(state, {}).revision == 0) return true;
+  if (entities_.set_durable(entity, {}).revision == 0) return true;
   copy_.credit_read(reload_bytes());
   return false;
 }

@@ -230,7 +230,7 @@ Result<EditDraft> EntityEdits::edit_durable(Turn& turn, const Edit& edit, const 
   turn.entity().type = &type;
   SHOAL_TRYV(needs_.context.journal->state_edited(turn, edit.id, result.slot().slot, current.durable));
   draft.state.revision = current.durable.revision;
-  if (is_made) ShardEntities::durable(*entity) = current.durable;
+  if (is_made) needs_.entities.set_durable(*entity, current.durable);
   install(constructor.get(), entity, draft.state);
   return draft;
 }
@@ -264,6 +264,7 @@ Result<EntityEdits::Stored> EntityEdits::load_inactive(Turn& constructor, const 
 // An active entity gets a new object, so that nothing which it has derived from its old state survives.
 void EntityEdits::install(Turn& constructor, Entity* entity, const journal::ReadState& state) {
   const std::uint64_t hash = hash_of(state.entity);
+  needs_.context.notify_followers(hash);
   ShardJournal& journal = *needs_.context.journal;
   // Until the next checkpoint, each recovery would report the entity's old records again.
   if (needs_.unrecovered.logged_revision(state.entity) > 0) journal.checkpoint().request();

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "host/api/issue_text.hpp"
+#include "host/api/percent.hpp"
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/engine/turns/turn_identity.hpp"
 #include "shoal/base/bytes.hpp"
@@ -13,7 +15,13 @@ namespace shoal::engine {
 
 namespace {
 
-constexpr const char* why_parked_by_operator = "an operator has parked the entity: run 'shoal entity unpark'";
+std::string unpark_command(std::string_view type, std::string_view id) {
+  return fmt::format("shoal entity unpark {} {}", type, management::id_word(management::percent_encode(id)));
+}
+
+std::string why_parked_by_operator(std::string_view type, std::string_view id) {
+  return fmt::format("an operator has parked the entity: run `{}`", unpark_command(type, id));
+}
 
 }  // namespace
 
@@ -74,7 +82,7 @@ Result<void> CrashGuard::park(std::string_view id, std::int64_t unix_ms) {
     return error(ErrorCode::refused,
                  "the entity's shard already has {} parked entities: unpark or erase some", parked_max);
   }
-  parked_.try_emplace(std::string(id), Parked{unix_ms, 0, why_parked_by_operator});
+  parked_.try_emplace(std::string(id), Parked{unix_ms, 0, why_parked_by_operator(type_name_, id)});
   update_screens();
   return success();
 }
@@ -88,7 +96,8 @@ void CrashGuard::unpark(std::string_view id) {
 void CrashGuard::restore_parked(const Annotations::Values& logged) {
   std::erase_if(parked_, [](const auto& parked) { return parked.second.crashes == 0; });
   for (const auto& [id, unix_ms] : logged)
-    parked_.try_emplace(id, Parked{static_cast<std::int64_t>(unix_ms), 0, why_parked_by_operator});
+    parked_.try_emplace(
+        id, Parked{static_cast<std::int64_t>(unix_ms), 0, why_parked_by_operator(type_name_, id)});
   update_screens();
 }
 
@@ -101,9 +110,8 @@ void CrashGuard::add_effects(const Crash& crash, const CrashList& crashes) {
                                                                   : "in a turn without a message";
   parked_[crash.entity] = {
       crash.unix_ms, times,
-      fmt::format("the entity is parked, because it has crashed a host {}: load a fixed module, or run "
-                  "'shoal entity unpark'",
-                  how)};
+      fmt::format("the entity is parked, because it has crashed a host {}: load a fixed module, or run `{}`",
+                  how, unpark_command(type_name_, crash.entity))};
 }
 
 DeadLetterReason CrashGuard::screen(Turn& turn) {

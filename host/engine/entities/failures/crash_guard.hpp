@@ -53,8 +53,13 @@ class CrashGuard {
   };
 
   // `parked_ids` comes from the configuration, and may be null.
-  CrashGuard(TypeNumber type, ShardId shard, std::shared_ptr<const EntityIds> parked_ids)
-      : screens_(parked_ids != nullptr), type_(type), shard_(shard), configured_(std::move(parked_ids)) {}
+  CrashGuard(TypeNumber type, std::string_view type_name, ShardId shard,
+             std::shared_ptr<const EntityIds> parked_ids)
+      : screens_(parked_ids != nullptr),
+        type_(type),
+        type_name_(type_name),
+        shard_(shard),
+        configured_(std::move(parked_ids)) {}
 
   void follow(const CrashList& crashes, std::string_view member, const Generations& generations,
               Progress progress);
@@ -111,6 +116,7 @@ class CrashGuard {
   bool halts_rollout_ = false;
   bool has_lifted_ = false;
   TypeNumber type_;
+  std::string type_name_;
   ShardId shard_;
   std::shared_ptr<const EntityIds> configured_;
   std::vector<Crash> refused_;

@@ -79,6 +79,13 @@ class Rates {
     shown.parked = type.parked;
     shown.memory_bytes = type.memory_bytes;
     shown.disk_bytes = type.disk_bytes;
+    if (const auto shards = now_.shards.find(type.name); shards != now_.shards.end()) {
+      for (const ShardCounters& shard : shards->second) {
+        if (!shard.is_open) continue;
+        shown.stored_entities += shard.stored_entities;
+        shown.journal_bytes += shard.log_bytes;
+      }
+    }
     const auto loaded = std::ranges::find(now_.modules, type.generation, &ModuleInfo::generation);
     if (loaded != now_.modules.end()) shown.version = loaded->version;
     for (const DeploymentStatus& deployment : now_.status.deployments) {
@@ -127,6 +134,8 @@ bool ActivityMeter::is_due(std::int64_t unix_ms) const {
 
 void ActivityMeter::add(ActivitySample sample) {
   report_ = Rates(last_ ? *last_ : sample, sample).report();
+  if (report_.totals.dead_letters > 0) rejecting_until_ms_ = sample.steady_ms + rejecting_ms;
+  report_.is_rejecting = sample.steady_ms < rejecting_until_ms_;
   report_.event_time = std::move(sample.status.event_time);
   report_.issues = std::move(sample.status.issues);
   sort_worst_first(report_.issues);

@@ -20,6 +20,8 @@ struct ShardCounters {
   bool is_open = false;
   std::uint64_t work_ns = 0;  // since the host started
   std::uint64_t entities = 0;
+  std::uint64_t stored_entities = 0;
+  std::uint64_t log_bytes = 0;
 };
 
 struct ActivitySample {
@@ -37,6 +39,8 @@ class ActivityMeter {
   // Rates over a shorter time would be too noisy.
   static constexpr std::int64_t interval_min_ms = 1'000;
   static constexpr std::size_t issues_max = 8;
+  // A host counts as rejecting for this long after a dead letter, so that rare ones give a steady answer.
+  static constexpr std::int64_t rejecting_ms = 60'000;
 
   // Whether a new sample would be far enough from the previous one.
   bool accepts(std::int64_t steady_ms) const;
@@ -54,6 +58,7 @@ class ActivityMeter {
 
   std::optional<ActivitySample> last_;
   HostReport report_;
+  std::int64_t rejecting_until_ms_ = INT64_MIN;
   std::deque<PeriodTotals> history_;
   std::int64_t covered_ms_ = 0;  // the time that the newest period's means cover
 };

@@ -37,6 +37,7 @@ void merge_named(std::vector<Item>& items, const Item& item, Merge merge) {
 void add_report(Overview& overview, const HostReport& report) {
   overview.totals.add(report.totals);
   round_rates(overview.totals);
+  overview.is_rejecting = overview.is_rejecting || report.is_rejecting;
   overview.event_time.merge(report.event_time);
   for (const SourceActivity& source : report.sources) {
     merge_named(overview.sources, source, [&source](SourceActivity& sum) {
@@ -53,6 +54,8 @@ void add_report(Overview& overview, const HostReport& report) {
       sum.parked += type.parked;
       sum.memory_bytes += type.memory_bytes;
       sum.disk_bytes += type.disk_bytes;
+      sum.stored_entities += type.stored_entities;
+      sum.journal_bytes += type.journal_bytes;
     });
   }
   for (const SinkActivity& sink : report.sinks)

@@ -11,6 +11,8 @@ namespace {
 
 using cluster::Codec;
 
+constexpr cluster::Version stored_activity_version = 4;
+
 void rate_field(Codec& codec, double& rate) {
   auto tenths = static_cast<std::uint64_t>(std::llround(rate * 10));
   codec.number("a rate", tenths);
@@ -57,6 +59,9 @@ void wire_fields(Codec& codec, TypeActivity& type) {
   if (!codec.since(3)) return;
   codec.number("memory_bytes", type.memory_bytes);
   codec.number("disk_bytes", type.disk_bytes);
+  if (!codec.since(stored_activity_version)) return;
+  codec.number("stored_entities", type.stored_entities);
+  codec.number("journal_bytes", type.journal_bytes);
 }
 
 void wire_fields(Codec& codec, SinkActivity& sink) {
@@ -93,6 +98,7 @@ void wire_fields(Codec& codec, HostReport& report) {
   codec.list("watermarks", report.event_time.types, cluster::wire_list_max, json_field);
   codec.list("source times", report.event_time.sources, cluster::wire_list_max, json_field);
   if (codec.since(2)) codec.list("edges", report.edges, Codec::any_size, wire_fields);
+  if (codec.since(stored_activity_version)) codec.flag("is_rejecting", report.is_rejecting);
 }
 
 void wire_fields(Codec& codec, PeriodTotals& period) {

@@ -2,6 +2,8 @@
 
 #include "host/api/why.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -21,8 +23,13 @@ std::string summary_of(const Why& why) {
     return fmt::format("{}: {}{}", why.issues.front().message, why.issues.front().cause,
                        more == 0 ? "" : fmt::format(" (and {} more issue{})", more, more == 1 ? "" : "s"));
   }
-  if (why.unanswered.empty())
+  if (why.unanswered.empty()) {
+    if (why.is_found == false) return why.about + " was not found";
+    if (!why.paused_sources.empty())
+      return fmt::format("paused: {0}; to continue, run 'shoal source resume {0}'",
+                         fmt::join(why.paused_sources, " "));
     return why.about.empty() ? "nothing is wrong" : "nothing is wrong with " + why.about;
+  }
   const std::size_t more = why.unanswered.size() - 1;
   return fmt::format("{} {} not answer, and the other members report no issue", why.unanswered.front().name,
                      more == 0 ? "does" : fmt::format("and {} more do", more));
@@ -44,6 +51,11 @@ class WhyMerger : public Merger {
     for (Fact& fact : part.facts) {
       if (std::ranges::count(merged_->facts, fact) == 0) merged_->facts.push_back(std::move(fact));
     }
+    for (std::string& source : part.paused_sources) {
+      if (std::ranges::count(merged_->paused_sources, source) == 0)
+        merged_->paused_sources.push_back(std::move(source));
+    }
+    merged_->is_found = std::max(merged_->is_found, part.is_found);  // a local type has a shard on each host
     merged_->event_time.merge(part.event_time);
     std::ranges::move(part.issues, std::back_inserter(merged_->issues));
     return success();

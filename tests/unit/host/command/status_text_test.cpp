@@ -42,6 +42,11 @@ TEST(StatusText, ShowsHostSourcesSinksAndTypes) {
             "record latency: p50 1.5 us, p99 20 us\n");
 }
 
+TEST(StatusText, AnIdleHostHasNoLatency) {
+  const std::string text = status_text(Json::parse(R"({"record_latency": {"p50_us": 0.0, "p99_us": 0.0}})"));
+  EXPECT_TRUE(text.ends_with("record latency: no recent records\n")) << text;
+}
+
 TEST(StatusText, SaysWhyAHostIsNotReady) {
   const std::string text =
       status_text(Json::parse(R"({"ready": false, "reasons": ["source flights: no broker"], "node": "a"})"));

@@ -26,14 +26,24 @@ TEST(TopView, ShowsIssuesTotalsPipelineAndHosts) {
   management::TotalsHistory history;
   history.records_in = {0, 50, 100};
   const std::string page = top_page(an_overview(), history);
-  EXPECT_THAT(page, testing::StartsWith("host a of cluster test: 1 of 2 hosts, 6 shards, 3148 entities\n"
-                                        "! no reply from b: it is silent\n! flights/1 is late\n"
-                                        "! there are more issues: run 'shoal why'\n"));
+  EXPECT_THAT(page,
+              testing::StartsWith("host a of cluster test: 1 of 2 hosts, 6 shards, 3148 active entities\n"
+                                  "! no reply from b: it is silent\n! flights/1 is late\n"
+                                  "! there are more issues: run 'shoal why'\n"));
   for (const char* row : {"records in +4003/s +▁▄█\n", "records done +2.5/s", "lag +4 min",
                           "aircraft +1.1.0 \\(5 %\\) \\| 1.0.0 +6 +1 +3148", "a +Up +41 % +2.5 +3148 +▁█m\n",
                           "b +Unreachable +- +- +- +\\?\\?\n"})
     EXPECT_THAT(page, ContainsRegex(row));
   EXPECT_THAT(page, Not(HasSubstr("SINK")));
+}
+
+TEST(TopView, NamesAPauseAndTheStoredEntitiesAndShowsNoLatencyWithoutRecords) {
+  management::Overview overview = an_overview();
+  overview.sources[0].state = "paused";
+  overview.types[0].stored_entities = 4'043;
+  overview.totals.p99_us = 0;
+  for (const char* row : {"! source flights is paused\n", "ACTIVE +STORED", " 3148 +4043 ", "p99 latency +-"})
+    EXPECT_THAT(top_page(overview, {}), ContainsRegex(row));
 }
 
 TEST(TopView, PrintsNoControlCharacters) {

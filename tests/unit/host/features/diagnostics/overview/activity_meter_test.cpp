@@ -51,6 +51,28 @@ TEST(ActivityMeter, RatesCoverTheTimeBetweenTwoSamples) {
   EXPECT_EQ(meter.report().totals.records_in, 0) << "a counter that was reset";
 }
 
+TEST(ActivityMeter, AHostIsRejectingForAMinuteAfterADeadLetter) {
+  ActivityMeter meter;
+  const auto is_rejecting = [&meter](std::int64_t time_ms, std::uint64_t records) {
+    meter.add(sample_at(time_ms, records));
+    return meter.report().is_rejecting;
+  };
+  EXPECT_FALSE(is_rejecting(0, 0));
+  EXPECT_TRUE(is_rejecting(1'000, 100));
+  EXPECT_TRUE(is_rejecting(2'000, 100));
+  EXPECT_TRUE(is_rejecting(60'000, 100));
+  EXPECT_FALSE(is_rejecting(61'000, 100));
+}
+
+TEST(ActivityMeter, OnlyOpenShardsCountAsStored) {
+  ActivitySample sample = sample_at(0, 0);
+  sample.shards["aircraft"] = {{false, 0, 0, 1, 2}, {true, 0, 0, 10, 20}, {true, 0, 0, 100, 200}};
+  ActivityMeter meter;
+  meter.add(sample);
+  EXPECT_EQ(meter.report().types.at(0).stored_entities, 110U);
+  EXPECT_EQ(meter.report().types.at(0).journal_bytes, 220U);
+}
+
 TEST(ActivityMeter, ReportsOnlyTheWorstIssues) {
   ActivitySample sample = sample_at(0, 0);
   for (int index = 0; index < 20; ++index) sample.status.issues.push_back({"code", std::to_string(index)});

@@ -56,6 +56,34 @@ TEST_F(WhyRouteTest, MergesTheIssuesOfAllMembersWorstFirst) {
   EXPECT_EQ(merged.facts.size(), 2U);
 }
 
+TEST_F(WhyRouteTest, SumsTheCountsOfEachTypeAndCode) {
+  const auto one = [](const char* code, const char* type) {
+    return HealthIssue{.code = code, .message = "its own", .about = type, .count = 1};
+  };
+  add_member("a", {.about = "", .issues = {one("parked_entities", "car"), one("parked_entities", "bus")}});
+  add_member("b", {.about = "", .issues = {one("parked_entities", "car"), one("of_a_later_release", "car")}});
+  add_member("c", {.about = "", .issues = {one("parked_entities", "car"), one("of_a_later_release", "car")}});
+  std::vector<std::string> messages;
+  for (const HealthIssue& issue : why().issues) messages.push_back(issue.message);
+  EXPECT_THAT(messages, testing::ElementsAre("type car has 3 parked entities", "its own", "its own"));
+}
+
+TEST_F(WhyRouteTest, AnEntityIsFoundIfAnyMemberHasIt) {
+  add_member("a", {.about = "car x"});
+  EXPECT_EQ(why().is_found, std::nullopt);
+  add_member("b", {.about = "car x", .is_found = false});
+  EXPECT_EQ(why().summary, "car x was not found");
+  add_member("c", {.about = "car x", .is_found = true});
+  add_member("d", {.about = "car x", .is_found = false});
+  EXPECT_EQ(why().summary, "nothing is wrong with car x");
+}
+
+TEST_F(WhyRouteTest, TheSummaryNamesEachPausedSourceOnce) {
+  add_member("a", {.about = "", .paused_sources = {"x"}});
+  add_member("b", {.about = "", .paused_sources = {"x", "y"}});
+  EXPECT_EQ(why().summary, "paused: x y; to continue, run 'shoal source resume x y'");
+}
+
 TEST_F(WhyRouteTest, NamesAMemberThatIsSilentForASecond) {
   add_member("a", {});
   EXPECT_EQ(why().summary, "nothing is wrong");
