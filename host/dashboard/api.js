@@ -24,17 +24,26 @@ export const path = (texts, ...values) => String.raw(texts, ...values.map(encode
 // Returns the latest `{data, bytes, error, receivedAt, loadedTarget}` of a document.
 // `data` survives an error. An error has the
 // HTTP `status`, which is 0 without a response. Paths with the same `key` replace each other's data, so that
-// a change of parameters does not empty the page.
+// a change of parameters does not empty the page. By default, a view gets no data that was polled less often.
 //
 // For a sequence of pages, `fold(data, page)` returns the new `data`. Its `cursor` goes into the next
 // request, and the sequence ends when there is none. `query(data)` may return other parameters instead.
-export function use(target, { key = target, everyMs = pollMs, timeoutMs = 6000, fold, query } = {}) {
+export function use(target, options = {}) {
+  const { everyMs = pollMs, key = `${everyMs} ${target}`, timeoutMs = 6000, fold, query } = options;
   if (!resources.has(key)) resources.set(key, {});
   const resource = resources.get(key);
   if (resource.target !== target) Object.assign(resource, { target, dueAt: 0 });
   Object.assign(resource, { everyMs, timeoutMs, fold, query });
   used.add(key);
   return resource;
+}
+
+// When the oldest of the live documents that the view has used so far was received, or else `latest`.
+export function updatedAt(latest) {
+  const isLive = ({ data, error, everyMs, dueAt }) =>
+    data && !error?.status && everyMs <= pollMs && dueAt !== Infinity;
+  const live = [...used].map((key) => resources.get(key)).filter(isLive);
+  return Math.min(latest, ...live.map(({ receivedAt }) => receivedAt));
 }
 
 async function get(target, timeoutMs) {

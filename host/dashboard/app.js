@@ -1,6 +1,6 @@
 // The entry point: the frame of the page, and the choice of the view.
 
-import { hasToken, isDenied, redraw, setToken, start } from "./api.js";
+import { hasToken, isDenied, redraw, setToken, start, updatedAt } from "./api.js";
 import { useOverview } from "./cluster.js";
 import { duration, time } from "./format.js";
 import { icon } from "./parts/icons.js";
@@ -55,6 +55,9 @@ function staleNotice({ data, error, receivedAt }) {
   </p>`;
 }
 
+const footer = ({ data, receivedAt }) =>
+  html`<footer>Served by ${data.host} · updated at ${time(updatedAt(receivedAt))}</footer>`;
+
 function page() {
   const route = currentRoute();
   if (!views.has(route.view)) route.view = "";
@@ -78,16 +81,12 @@ function page() {
       ${staleNotice(resource)}
     </header>
     <main tabindex="-1" class=${overview && resource.error ? "outdated" : ""}>${content}</main>
-    ${
-      overview
-        ? html`<footer>Served by ${overview.host} · updated at ${time(resource.receivedAt)}</footer>`
-        : nothing
-    }`;
+    ${overview ? footer(resource) : nothing}`;
 }
 
 // The focus moves to the top of a new view, but keeps its place if only an option changes.
 addEventListener("hashchange", ({ oldURL, newURL }) => {
-  const subject = (url) => new URL(url).hash.replace(/[?&](by|kind|cause|prefix)=.*/, "");
+  const subject = (url) => new URL(url).hash.replace(/[?&](by|kind|cause|prefix|where|order)=.*/, "");
   redraw();
   if (subject(oldURL) === subject(newURL)) return;
   document.querySelector("main").focus({ preventScroll: true });

@@ -6,7 +6,7 @@ add_test(NAME docs.site COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(docs.site PROPERTIES LABELS docs TIMEOUT 1200 RESOURCE_LOCK site)
 shoal_full_tier(docs.site)
 
-if(SHOAL_TEST_TIME GREATER 1)  # the long tier, which has Chromium
+if(SHOAL_TEST_TIME GREATER 1)  # the long tier
   add_test(NAME docs.site_in_browser
            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_site_in_browser.py)
   set_tests_properties(docs.site_in_browser PROPERTIES

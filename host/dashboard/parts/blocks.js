@@ -37,14 +37,15 @@ export const switcher = (label, choices) =>
     ${choices.map(([text, href, isCurrent]) => html`<a href=${href} aria-current=${isCurrent}>${text}</a>`)}
   </nav>`;
 
-// A heading that ends with a space is aligned right, for numbers.
-export function table(label, headings, rows) {
+// A heading that ends with a space is aligned right, for numbers. `title` renders a heading.
+export function table(label, headings, rows, title = (text) => text) {
   const align = (column) => (headings[column].endsWith(" ") ? "number" : "");
+  const heading = (text, column) => html`<th class=${align(column)}>${title(text, column)}</th>`;
   const cell = (content, column) => html`<td class=${align(column)}>${content}</td>`;
   return html`<div class="scroll" role="region" aria-label=${label} tabindex="0">
     <table>
       <thead>
-        <tr>${headings.map((text, column) => html`<th class=${align(column)}>${text}</th>`)}</tr>
+        <tr>${headings.map(heading)}</tr>
       </thead>
       <tbody>
         ${rows.map((row) => html`<tr>${row.map(cell)}</tr>`)}

@@ -1,6 +1,6 @@
 // Health issues, and members that did not answer.
 
-import { duration, moment } from "../format.js";
+import { duration, moment, quoted } from "../format.js";
 import { whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
 import { command } from "./blocks.js";
@@ -22,6 +22,29 @@ export function unansweredItem(members) {
     html`<p class="message">No reply from ${names.join(", ")}${more}</p>
       <p class="cause">${members[0].reason}; this page shows the other hosts</p>`,
     html`<a class="more" href=${whyLink(names[0])} aria-label="Why: ${names[0]}">Why</a>`,
+  );
+}
+
+export const pausedText = (names) =>
+  names.length === 1 ? `Source ${names[0]} is paused` : `Sources ${names.join(", ")} are paused`;
+
+export function pausedItem(names) {
+  if (names.length === 0) return nothing;
+  return item("warning", [
+    html`<p class="message">${pausedText(names)}</p><p class="cause">Records wait in Kafka meanwhile.</p>`,
+    command(`shoal source resume ${names.map(quoted).join(" ")}`),
+  ]);
+}
+
+// `about` is a type and an id. The search box can only guess the type.
+export function notFoundItem(about, types) {
+  const [, type, id] = /^(\S+) (.*)$/s.exec(about);
+  const others = types.filter(({ name }) => name !== type);
+  const links = others.map(({ name }) => html` <a href=${whyLink(`${name} ${id}`)}>${name}</a>`);
+  return item(
+    "warning",
+    html`<p class="message">Not found: type ${type} has no entity with this id</p>
+      ${others.length > 0 ? html`<p class="cause">Look for it in another type:${links}</p>` : nothing}`,
   );
 }
 

@@ -17,14 +17,17 @@ addEventListener("keydown", (event) => {
 });
 
 // Returns `[about, kind]` for each thing that the text may mean, the best match first.
-function suggestions({ hosts, types }) {
+function suggestions({ hosts, types, sources }) {
   if (text === "") return [];
   const named = [...hosts.map(({ name }) => [name, "host"]), ...types.map(({ name }) => [name, "type"])];
   const found = named.filter(([name]) => name.toLowerCase().includes(text.toLowerCase()));
   found.sort(([left], [right]) => left.length - right.length);
   if (types.some(({ name }) => text.startsWith(`${name} `))) return [[text, "entity"]];
-  if (/^\S+\/\d+$/.test(text)) {
-    found.push([text, types.some(({ name }) => text.startsWith(`${name}/`)) ? "shard" : "partition"]);
+  const [, owner] = /^(\S+)\/\d+$/.exec(text) ?? [];
+  if (sources.some(({ topics }) => topics.includes(owner))) {
+    found.push([text, "partition"]);
+  } else if (types.some(({ name }) => name === owner)) {
+    found.push([text, "shard"]);
   } else if (/^\d+$/.test(text)) {
     found.push(
       ...types.filter(({ shards }) => text < shards).map(({ name }) => [`${name}/${text}`, "shard"]),

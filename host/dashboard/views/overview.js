@@ -6,7 +6,7 @@ import { card, note, switcher } from "../parts/blocks.js";
 import "../parts/chart.js";
 import { eventTimeCard } from "../parts/event_time.js";
 import { icon } from "../parts/icons.js";
-import { briefIssue, unansweredItem } from "../parts/issues.js";
+import { briefIssue, pausedText, unansweredItem } from "../parts/issues.js";
 import { pipeline } from "../parts/pipeline.js";
 import { pointedHost, shardMap } from "../parts/shard_map.js";
 import { link, whyLink } from "../route.js";
@@ -21,18 +21,27 @@ const measures = new Map([
 
 const measureOf = (route) => (measures.has(route.by) ? route.by : "lag");
 
-function headline({ issues, issues_omitted, unanswered, hosts, types, totals: now }, isStale) {
-  const sum = (name) => types.reduce((total, type) => total + type[name], 0);
+// Returns `[tone, title, link to the cause]`. The title has no measurements, so that it is steady.
+function verdict({ issues, issues_omitted, unanswered, sources, rejecting }) {
+  const paused = sources.filter(({ state }) => state === "paused").map(({ name }) => name);
   const issueCount = issues.length + issues_omitted;
-  let [tone, title] = ["ok", "No issues"];
-  if (now.dead_letters > 0) [tone, title] = ["warning", `Rejecting ${rate(now.dead_letters, "inputs")}`];
-  if (unanswered.length > 0)
-    [tone, title] = ["warning", `No reply from ${plural(unanswered.length, "host")}`];
-  if (issueCount > 0) [tone, title] = [issues[0].severity, plural(issueCount, "issue")];
-  if (isStale) [tone, title] = ["warning", "No current figures"];
+  const troubles = [
+    issueCount > 0 && plural(issueCount, "issue"),
+    issueCount === 0 && unanswered.length > 0 && `No reply from ${plural(unanswered.length, "host")}`,
+    paused.length > 0 && pausedText(paused),
+  ].filter(Boolean);
+  if (troubles.length > 0) return [issues[0]?.severity ?? "warning", troubles.join(" · "), whyLink()];
+  if (rejecting) return ["warning", "Rejecting some input", link("timeline", { kind: "dead_letter" })];
+  return ["ok", "No issues"];
+}
+
+function headline(overview, isStale) {
+  const { hosts, types } = overview;
+  const sum = (name) => types.reduce((total, type) => total + type[name], 0);
+  const [tone, title, href] = isStale ? ["warning", "No current figures"] : verdict(overview);
   const answering = hosts.filter((host) => host.busy_percent !== null).length;
   return html`<div class="headline">
-    <h1>${icon(tone)}${title}</h1>
+    <h1>${icon(tone)}${href ? html`<a class="more" href=${href}>${title}</a>` : title}</h1>
     <ul class="summary">
       <li><strong>${answering} of ${hosts.length}</strong> hosts</li>
       <li><strong>${count(sum("shards"))}</strong> shards</li>
@@ -64,7 +73,7 @@ function totals({ totals: now, sources }) {
     chart("Records in", "records_in", rate, 1, rate(now.dead_letters, "dead letters")),
     chart("Records done", "records_done", rate, 1, rate(now.messages, "messages")),
     chart("Lag", "lag_ms", duration, 10e3, plural(now.lag, "record")),
-    chart("Latency, p99", "p99_us", latency, 100, "on the slowest host"),
+    chart("Latency, p99", "p99_us", (us) => (us ? latency(us) : "–"), 100, "on the slowest host"),
   ];
 }
 

@@ -7,7 +7,7 @@ import { entityTable } from "../parts/entity_table.js";
 import { eventTimeCard } from "../parts/event_time.js";
 import { eventList } from "../parts/events.js";
 import { icon } from "../parts/icons.js";
-import { fullIssue, unansweredItem } from "../parts/issues.js";
+import { fullIssue, notFoundItem, pausedItem, unansweredItem } from "../parts/issues.js";
 import { link, whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
 
@@ -86,9 +86,9 @@ function hostDetails(name, overview) {
   };
 }
 
-function typeDetails(type, prefix) {
+function typeDetails(type, route) {
   return {
-    cards: [entityTable(type, prefix), eventsCard(type)],
+    cards: [entityTable(type, route), eventsCard(type)],
     actions: [
       ["List its shards", `shoal shard list ${quoted(type)}`],
       ["List all states and rows", `shoal entity list ${quoted(type)} --states`],
@@ -124,7 +124,7 @@ function entityDetails(about, overview) {
 
 function details({ kind, about, facts }, route, overview) {
   if (kind === "host") return hostDetails(about, overview);
-  if (kind === "type") return typeDetails(about, route.prefix);
+  if (kind === "type") return typeDetails(about, route);
   if (kind === "shard") return shardDetails(about, overview);
   if (kind === "partition") return shardDetails(facts.find(({ name }) => name === "shard")?.value, overview);
   return kind === "entity" ? entityDetails(about, overview) : {};
@@ -157,18 +157,17 @@ function explanation(why, route, overview) {
   const [, type, id] = /^(\S+) (.*)$/s.exec(why.about) ?? [];
   const words = why.kind === "entity" ? entityWords(type, id) : quoted(why.about);
   const again = ["Ask the same in a terminal", isCluster ? "shoal why" : `shoal why ${words}`];
+  const items = [
+    why.found === false ? notFoundItem(why.about, overview.types) : nothing,
+    ...why.issues.map(fullIssue),
+    unansweredItem(why.unanswered),
+    pausedItem(why.paused_sources ?? []),
+  ].filter((item) => item !== nothing);
+  const allClear = html`<li class="issue ok">${icon("ok")}<p class="message">No issues</p></li>`;
   return html`${title(why.kind, isCluster ? "Issues" : decodedId(why.about))}
     <div class="split">
       <div class="stack">
-        <ul class="card issues" aria-label="Issues">
-          ${why.issues.map(fullIssue)}
-          ${unansweredItem(why.unanswered)}
-          ${
-            why.issues.length + why.unanswered.length === 0
-              ? html`<li class="issue ok">${icon("ok")}<p class="message">No issues</p></li>`
-              : nothing
-          }
-        </ul>
+        <ul class="card issues" aria-label="Issues">${items.length > 0 ? items : allClear}</ul>
         ${eventTimeCard(why.event_time)} ${cards}
       </div>
       <div class="stack">

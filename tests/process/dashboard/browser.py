@@ -27,7 +27,7 @@ def check_browser():
     try:
         import selenium  # noqa: F401
     except ImportError as error:
-        raise Missing("there is no python3-selenium here (./dev test --long installs it)") from error
+        raise Missing("there is no python3-selenium here (./dev test --gate installs it)") from error
     for program in ("chromium", "chromedriver"):
         if shutil.which(program) is None:
             raise Missing(f"there is no {program} here (it is in Debian's chromium-driver)")

@@ -109,6 +109,7 @@ class MadeUpCluster:
         aircraft |= {"share": 5, "entities": sum(one["entities"] for one in hosts), "parked": 2}
         aircraft |= {"shards": sum(map(len, self.shards.values())), "unassigned": 0}
         aircraft |= {"memory_bytes": 412 << 20, "disk_bytes": 38 << 30}
+        aircraft |= {"stored_entities": 41_000_000, "journal_bytes": 52 << 30}
         airport = {"name": "airport", "next_version": None, "entities": 104, "parked": 0}
         return {
             **{"time_ms": now_ms(), "cluster": "production", "host": self.names[0], "totals": totals},
@@ -212,7 +213,7 @@ class MadeUpCluster:
         turn |= {"effects": [{"kind": "timer", "name": MARKUP, "delay_ms": 0}], "notes": ["9 more effects"]}
         return {"host": self.names[1], "cursor": "1-313", "turns": [] if cursor else [turn]}
 
-    def listing(self, limit, prefix="", cursor=0):
+    def listing(self, limit, prefix="", cursor=0, **_):
         ids = [MARKUP, *(f"N{number}HA" for number in range(380, 425))]
         end = int(cursor) + min(int(limit), 7)
         lines = [{"id": urllib.parse.quote(one)} for one in ids[int(cursor) : end] if one.startswith(prefix)]

@@ -266,7 +266,7 @@ class Dashboard(unittest.TestCase):
             browser.press(button)
             browser.wait_for(*texts)
             column = browser.texts(".states th").index("distance_miles") + 1
-            return list(zip(browser.texts(".states a"), browser.texts(f".states td:nth-child({column})")))
+            return list(zip(browser.texts(".states td a"), browser.texts(f".states td:nth-child({column})")))
 
         def search(prefix):
             browser.find(".pager input").clear()
@@ -285,7 +285,7 @@ class Dashboard(unittest.TestCase):
         self.assertEqual([], browser.texts("main img"))
         browser.driver.refresh()
         browser.wait_for(HOSTILE_ID)
-        browser.find(".states a").click()
+        browser.find(".states td a").click()
         browser.wait_for('"distance_miles": 7', "shoal why aircraft '%2D%3Cimg", "%2541")
         browser.open(f"{url}&prefix=X", "No id begins with X")
 
