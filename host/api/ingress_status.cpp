@@ -21,6 +21,9 @@ void describe(Fields& fields, IngressStatus& ingress) {
   fields.add("connections", ingress.connections, "Open connections.").gauge("shoal_ingress_connections");
   fields.add("connections_max", ingress.connections_max, "The limit on connections that is in effect.")
       .gauge("shoal_ingress_connections_max");
+  fields.add("followers", ingress.followers, "Streams and long polls that follow an entity.")
+      .optional()
+      .gauge("shoal_ingress_followers");
   fields
       .add("evictions_total", ingress.evictions_total,
            "Idle or unauthenticated connections that were closed to admit a new one.")

@@ -23,6 +23,7 @@ struct IngressStatus {
   std::string address;
   std::uint64_t connections = 0;
   std::uint64_t connections_max = 0;
+  std::uint64_t followers = 0;
   std::uint64_t evictions_total = 0;
   std::uint64_t handshake_failures_total = 0;
   std::optional<std::int64_t> certificate_expiry_seconds;

@@ -67,6 +67,7 @@ struct Ingress {
   std::filesystem::path certificate_file = {};
   std::filesystem::path key_file = {};
   std::filesystem::path token_file = {};  // also used by node.management_auth = "token"
+  std::vector<std::string> allowed_origins = {};
   std::uint32_t threads = 1;
   std::uint32_t connections_max = 10'000;
   std::uint32_t drain_ms = 5'000;  // how long the ingress keeps serving after a stop signal

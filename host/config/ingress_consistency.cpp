@@ -19,6 +19,19 @@ std::string_view ingress_bind_problem(std::string_view text) {
   return text.empty() || is_valid ? "" : "must be IP:PORT, such as 0.0.0.0:8443 or [::]:8443";
 }
 
+std::string_view origin_problem(std::string_view text) {
+  const bool is_secure = text.starts_with("https://");
+  const std::string_view host = is_secure                     ? text.substr(8)
+                                : text.starts_with("http://") ? text.substr(7)
+                                                              : "";
+  const bool is_valid =
+      !host.empty() && !host.ends_with(':') && !host.ends_with(is_secure ? ":443" : ":80") &&
+      host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.:[]") == std::string::npos;
+  return is_valid ? ""
+                  : "must be an origin such as https://fleet.example.com or http://localhost:5173: in lower "
+                    "case, and without a wildcard, a path or the default port";
+}
+
 void check_ingress(const Config& config, std::vector<Problem>& problems) {
   const Ingress& ingress = config.ingress;
   const auto needs_tokens = [&](const std::string& why) {
@@ -29,8 +42,11 @@ void check_ingress(const Config& config, std::vector<Problem>& problems) {
   };
   if (config.node.management_auth == "token") needs_tokens("node.management_auth = \"token\"");
   if (!ingress.is_on()) return;
-  if (!is_loopback(read_host_port(ingress.bind)->host))
+  if (!is_loopback(read_host_port(ingress.bind)->host)) {
     needs_tokens(fmt::format("ingress.bind {} is reachable from other machines, which", ingress.bind));
+  } else if (!ingress.allowed_origins.empty()) {
+    needs_tokens("ingress.allowed_origins");
+  }
   if (const HostPort bind = *read_host_port(ingress.bind);
       bind.port != 0 && bind.port == config.node.management_port &&
       (bind.host == "127.0.0.1" || bind.host == "localhost" || bind.host == "0.0.0.0")) {

@@ -11,6 +11,8 @@ namespace shoal::config {
 
 // Accepts IP:PORT, localhost:PORT or an empty string. Returns the error text, or an empty string.
 std::string_view ingress_bind_problem(std::string_view text);
+// Accepts an origin exactly as a browser sends it. Returns the error text, or an empty string.
+std::string_view origin_problem(std::string_view text);
 
 void check_ingress(const Config& config, std::vector<Problem>& problems);
 

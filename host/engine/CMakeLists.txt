@@ -46,6 +46,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     entities/memory/stored_states.cpp
     entities/monitoring/captured_calls.cpp
     entities/monitoring/entity_audit.cpp
+    entities/monitoring/followed_entities.cpp
     entities/monitoring/turn_telemetry.cpp
     entities/ordered_asks.cpp
     entities/replacement/entity_switch.cpp

@@ -199,6 +199,11 @@ void Lane::tick() {
   ctx_.shared_state.watches.expire(ctx_.steady_ns(), [this](TypeNumber type, ShardId shard) {
     return find_shard(type, shard) != nullptr;
   });
+  ctx_.shared_state.followed.expire(ctx_.steady_ns(), [this](TypeNumber type, ShardId shard) {
+    if (find_shard(type, shard) == nullptr) return false;
+    note_waiter(ctx_, type);
+    return true;
+  });
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.publish_loads();

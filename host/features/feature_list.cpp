@@ -8,6 +8,7 @@
 #include "host/features/dead_letters/dead_letters.hpp"
 #include "host/features/event_time/event_time.hpp"
 #include "host/features/expiry/expiry.hpp"
+#include "host/features/following/following.hpp"
 #include "host/features/inspection/entity_queries.hpp"
 #include "host/features/memory/memory_health.hpp"
 #include "host/features/repair/repair.hpp"
@@ -47,6 +48,7 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_parking(host);
   add_entity_listing(host);
   add_entity_watch(host);
+  add_following(host);
   add_edits(host, std::bind_front(&control::EntityCalls::describe_type, &calls));
   add_resume(host, early.crashes.board());
   add_orphaned_rows(host);

@@ -58,7 +58,7 @@ void AnswerQueue::push(Answer answer) {
 
 std::optional<Answer> AnswerQueue::take() {
   Answer answer;
-  if (!answers_.try_dequeue(answer)) return std::nullopt;
+  if (!answers_.try_dequeue(rotation_, answer)) return std::nullopt;
   return answer;
 }
 

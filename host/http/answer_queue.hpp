@@ -59,6 +59,8 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   std::atomic<std::size_t> tickets_out_{0};
   std::atomic<bool> is_signaled_{false};
   moodycamel::ConcurrentQueue<Answer> answers_;
+  // Without it, the queue would prefer the thread that has the most answers, and could starve the others.
+  moodycamel::ConsumerToken rotation_{answers_};
 };
 
 }  // namespace shoal::management

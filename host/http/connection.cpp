@@ -14,6 +14,7 @@
 
 #include "cluster/transport/socket_peer.hpp"
 #include "host/http/problem.hpp"
+#include "host/http/request_guard.hpp"
 
 namespace shoal::management {
 namespace {
@@ -33,6 +34,8 @@ constexpr std::size_t small_buffer_bytes = 4 * 1024;  // kept between requests, 
 constexpr std::size_t streams_max = 64;
 constexpr std::chrono::milliseconds stream_poll_interval = 100ms;
 constexpr std::chrono::milliseconds stream_silence_max = 10s;
+// With more, a slow client would work through old states instead of skipping to the newest.
+constexpr int subscription_unsent_bytes_max = 16 * 1024;
 
 void clear_buffer(std::string& buffer) {
   buffer.clear();
@@ -44,6 +47,10 @@ std::string describe_peer(int socket, std::optional<std::uint32_t> user) {
   const std::optional<transport::SocketEnd> client = transport::remote_end(socket);
   if (!client) return "a closed connection";
   return user ? fmt::format("{} (uid {})", client->text(), *user) : client->text();
+}
+
+Response too_many_bodies(std::string_view target) {
+  return problem(error(ErrorCode::overloaded, "too many large bodies are in transit: retry later"), target);
 }
 
 // Appends the status line and the header fields that do not depend on the connection.
@@ -153,10 +160,7 @@ std::optional<Response> Connection::admit() {
   // Large bodies get only half of the buffers, so that they cannot block the small ones.
   const std::size_t bytes_max =
       server_.options.buffered_bytes_max / (body_bytes > small_buffer_bytes ? 2 : 1);
-  if (!server_.buffers.admits(token_name_, body_bytes, bytes_max)) {
-    return problem(error(ErrorCode::overloaded, "too many large bodies are in transit: retry later"),
-                   request.target);
-  }
+  if (!server_.buffers.admits(token_name_, body_bytes, bytes_max)) return too_many_bodies(request.target);
   set_buffered(body_bytes);
   return std::nullopt;
 }
@@ -180,6 +184,7 @@ void Connection::attempt() {
   const Clock::time_point now = Clock::now();
   answer_due_ = now + handling.timeout;
   set_deadline(now + std::min(handling.timeout, disconnect_check_interval));
+  if (handling.subscription) subscribe(std::move(handling.subscription));
 }
 
 // A client that has disconnected would otherwise occupy a connection until its deadline, up to a day later.
@@ -187,16 +192,24 @@ void Connection::attempt() {
 void Connection::check_call() {
   if (!answer_due_) return attempt();
   const Clock::time_point now = Clock::now();
+  if (subscription_ && (now >= *answer_due_ || !subscription_->is_allowed()))
+    return respond(subscription_->give_up());
   if (now >= *answer_due_) return respond(deadline_response(reader_.request().target));
   const ClientSocket::Peer peer = socket_.peer();
   if (peer == ClientSocket::Peer::gone) return close();
+  if (subscription_ && peer == ClientSocket::Peer::stopped_sending) return respond(subscription_->give_up());
   if (peer == ClientSocket::Peer::stopped_sending)
     answer_due_ = std::min(*answer_due_, now + server_.options.request_timeout);
   set_deadline(std::min(*answer_due_, now + disconnect_check_interval));
 }
 
 void Connection::take_answer(const Answer& answer) {
-  if (state_ != State::waiting || answer.request.number != attempt_number_) return;
+  const bool is_change = state_ == State::streaming && subscription_;
+  if ((state_ != State::waiting && !is_change) || answer.request.number != attempt_number_) return;
+  awaits_change_ = false;
+  if (is_change && !output_.empty()) return;  // `written` asks again
+  if (subscription_ && !subscription_->is_allowed())
+    return is_change ? linger() : respond(subscription_->give_up());
   const std::string& target = reader_.request().target;
   Response response;
   try {
@@ -207,7 +220,11 @@ void Connection::take_answer(const Answer& answer) {
   } catch (const std::exception& failure) {
     response = problem(error(ErrorCode::failed, failure.what()), target);
   }
-  respond_or_retry(std::move(response));
+  // One change can wake all subscribers at once, and each gets a copy.
+  if (subscription_ && response.body.size() > small_buffer_bytes &&
+      !server_.buffers.admits(token_name_, response.body.size(), server_.options.buffered_bytes_max / 2))
+    return is_change ? linger() : respond(too_many_bodies(target));
+  is_change ? append_change(std::move(response)) : respond_or_retry(std::move(response));
 }
 
 void Connection::respond_or_retry(Response response) {
@@ -218,16 +235,56 @@ void Connection::respond_or_retry(Response response) {
   set_deadline(Clock::now() + attempt_interval);
 }
 
+// Subscribers cannot be evicted, so a quarter of the connections is kept for other requests.
+void Connection::subscribe(std::shared_ptr<Subscription> subscription) {
+  subscription_ = std::move(subscription);
+  const std::size_t subscriptions_max = server_.options.connections_max * 3 / 4;
+  if (++server_.subscriptions > subscriptions_max) {
+    return refuse(
+        problem(error(ErrorCode::overloaded,
+                      "this port has its maximum of {} followers: call another host, or use an ingress "
+                      "with a higher ingress.connections_max",
+                      subscriptions_max),
+                reader_.request().target));
+  }
+  if (loop_.is_stopping()) return respond(subscription_->give_up());
+  ::setsockopt(watched_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &subscription_unsent_bytes_max,
+               sizeof(int));
+  await_change();
+}
+
+void Connection::await_change() {
+  Deliver deliver = loop_.ticket({id_, ++attempt_number_});
+  if (!deliver) return state_ == State::streaming ? linger() : respond(subscription_->give_up());
+  awaits_change_ = true;
+  subscription_->await(std::move(deliver));
+}
+
+void Connection::append_change(Response change) {
+  stream_ = std::move(change.next);
+  stream_silence_ = 0ms;
+  output_ = std::move(change.body);
+  set_buffered(output_.size());
+  set_deadline(Clock::now() + server_.options.request_timeout);
+  write();
+}
+
+void Connection::unsubscribe() {
+  if (std::exchange(subscription_, nullptr)) --server_.subscriptions;
+}
+
 void Connection::respond(Response response) {
   const Request& request = reader_.request();
   const bool is_head = request.method == "HEAD";
   if (is_head) response.next = nullptr;
-  if (response.next && server_.streams.fetch_add(1) >= streams_max) {
+  if (!response.next) unsubscribe();
+  if (response.next && !subscription_ && server_.streams.fetch_add(1) >= streams_max) {
     --server_.streams;
     response = problem(error(ErrorCode::overloaded, "too many event streams are open"), request.target);
   }
   server_.routes.audit(request, response.status);
   loop_.count(request, response.status);
+  response.headers += cors_headers(request);
   reader_.reset();
   // A full server frees a connection here, because an announced close cannot race with the client's next
   // request. A caller never gives way while a stranger could.
@@ -258,19 +315,27 @@ void Connection::write() {
 
 void Connection::written() {
   if (state_ == State::reading) return post(&Connection::parse);  // after 100 Continue
-  if (state_ == State::streaming) return set_deadline(Clock::now() + stream_poll_interval);
   set_buffered(0);
+  if (state_ == State::streaming && stream_) {
+    set_deadline(Clock::now() + poll_interval());
+    if (subscription_ && !awaits_change_) await_change();
+    return;
+  }
   if (!keeps_alive_) return linger();
   await_request();
   if (loop_.is_stopping()) stop();
+}
+
+std::chrono::milliseconds Connection::poll_interval() const {
+  return subscription_ ? disconnect_check_interval : stream_poll_interval;
 }
 
 // A silent stream gets a comment (Server-Sent Events), so that proxies keep it open.
 void Connection::poll_stream() {
   if (socket_.peer() != ClientSocket::Peer::connected) return close();
   std::optional<std::string> text = stream_();
-  if (!text) return linger();
-  stream_silence_ += stream_poll_interval;
+  if (!text || (subscription_ && !subscription_->is_allowed())) return linger();
+  stream_silence_ += poll_interval();
   output_ = text->empty() && stream_silence_ >= stream_silence_max ? ":\n\n" : std::move(*text);
   if (!output_.empty()) stream_silence_ = 0ms;
   set_deadline(Clock::now() + server_.options.request_timeout);
@@ -296,6 +361,7 @@ void Connection::discard_input() {
 // A client that has only just connected is about to send its request.
 void Connection::stop() {
   if (state_ == State::streaming) return close();
+  if (state_ == State::waiting && subscription_) return respond(subscription_->give_up());
   if (is_stranger_) return set_deadline(std::min(deadline_, Clock::now() + stranger_stop_timeout));
   if (state_ == State::idle && input_.empty() && !socket_.has_input()) close();
 }
@@ -309,7 +375,8 @@ void Connection::cut_off() {
 void Connection::close() {
   if (state_ == State::closed) return;
   state_ = State::closed;
-  if (stream_) --server_.streams;
+  if (stream_ && !subscription_) --server_.streams;
+  unsubscribe();
   set_buffered(0);
   reader_.reset();  // writes the audit line of an unanswered request
   timer_.cancel();

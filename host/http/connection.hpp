@@ -52,9 +52,15 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void check_call();
   void respond_or_retry(Response response);
 
+  void subscribe(std::shared_ptr<Subscription> subscription);
+  void await_change();
+  void append_change(Response change);
+  void unsubscribe();
+
   void respond(Response response);
   void write();
   void written();
+  std::chrono::milliseconds poll_interval() const;
   void poll_stream();
   void linger();
   void discard_input();
@@ -98,6 +104,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t discarded_bytes_ = 0;
   std::function<std::optional<std::string>()> stream_;
   std::chrono::milliseconds stream_silence_{0};
+  std::shared_ptr<Subscription> subscription_;
+  bool awaits_change_ = false;
 };
 
 }  // namespace shoal::management

@@ -25,6 +25,8 @@ using namespace std::chrono_literals;
 constexpr std::size_t pending_calls_min = 1'024;
 // A flood of handshakes delays the established connections by at most this many per round of the loop.
 constexpr int accepts_per_turn = 4;
+// The followers of a busy entity always have answers, which must not keep the loop from reading requests.
+constexpr int answers_per_turn = 256;
 constexpr std::chrono::milliseconds accept_retry_interval = 10ms;
 // A new client needs this long to prove itself, or else a burst of clients would evict each other.
 constexpr std::chrono::milliseconds stranger_age_min = 250ms;
@@ -140,12 +142,18 @@ void EventLoop::wait_for_answers() {
   answers_ready_.async_wait(Watched::wait_read, [this](boost::system::error_code failure) {
     if (failure) return;
     answers_->clear_event();
-    while (const std::optional<Answer> answer = answers_->take()) {
-      const auto found = connections_.find(answer->request.connection);
-      if (found != connections_.end()) std::shared_ptr(found->second->connection)->take_answer(*answer);
-    }
-    wait_for_answers();
+    take_answers();
   });
+}
+
+void EventLoop::take_answers() {
+  for (int count = 0; count < answers_per_turn; ++count) {
+    const std::optional<Answer> answer = answers_->take();
+    if (!answer) return wait_for_answers();
+    const auto found = connections_.find(answer->request.connection);
+    if (found != connections_.end()) std::shared_ptr(found->second->connection)->take_answer(*answer);
+  }
+  boost::asio::post(context_, [this] { take_answers(); });
 }
 
 void EventLoop::begin_stop() {

@@ -37,7 +37,8 @@ struct ServerState {
   const LocalUsers users{options.group};
   std::atomic<std::size_t> connections{0};
   std::atomic<std::size_t> strangers{0};
-  std::atomic<std::size_t> streams{0};
+  std::atomic<std::size_t> streams{0};  // without those that have a Subscription
+  std::atomic<std::size_t> subscriptions{0};
   BufferBudget buffers{};
   std::atomic<std::uint64_t> evictions{0};
   std::atomic<std::uint64_t> handshake_failures{0};
@@ -99,6 +100,7 @@ class EventLoop {
   Accepted accept();
   bool evict();
   void wait_for_answers();
+  void take_answers();
   void stop();
   void for_each_connection(void (Connection::*action)());
 

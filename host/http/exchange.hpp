@@ -35,6 +35,7 @@ struct Request {
   bool is_outsider = false;
 
   // `Router::admit` sets the remaining fields.
+  bool is_origin_allowed = false;          // it comes from a web page that the port admits
   bool takes_body = false;                 // whether the endpoint has a request body
   std::shared_ptr<const Caller> caller{};  // null without a valid token
   std::shared_ptr<AuditEntry> audit{};     // null unless the request is audited
@@ -55,6 +56,21 @@ struct Response {
 // Deliver is copyable, and is called at most once per request, from any thread.
 using Deliver = std::function<void(std::function<Response()>)>;
 
+// The source of a response that waits for a change. The connection owns it, so the wait ends with the client.
+// If a response has `next`, the connection waits again whenever it has written the body, and appends the body
+// of each further response, until one has no `next`. [management]
+class Subscription {
+ public:
+  virtual ~Subscription() = default;
+  // The connection may discard the answer without building its response.
+  virtual void await(Deliver deliver) = 0;
+  // Returns the response to a wait that has timed out, or that a shutdown ends.
+  virtual Response give_up() const = 0;
+
+  // Whether the caller still has the right to the responses. The router sets it.
+  std::function<bool()> is_allowed = [] { return true; };
+};
+
 // The result of a handler: either an immediate response, or a promise to call the request's Deliver later. If
 // that call does not come within `timeout`, the server responds with 504.
 struct Handling {
@@ -63,6 +79,7 @@ struct Handling {
   // If the request results in 503, the server retries it until this period has passed since the request
   // arrived.
   std::chrono::milliseconds retry_period{0};
+  std::shared_ptr<Subscription> subscription{};  // if set, it answers instead of the request's Deliver
 };
 
 // The sender of a request. A request from another member is served locally, and never forwarded again.

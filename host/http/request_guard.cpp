@@ -43,6 +43,13 @@ bool has_media_type(std::string_view content_type, std::string_view media_type) 
          equals_ignoring_case(parameter, "charset=\"utf-8\"");
 }
 
+Response origin_refusal(const Request& request) {
+  return problem(403, "origin_refused",
+                 "this port does not admit the web page in the Origin header: add that origin to "
+                 "ingress.allowed_origins, and call the ingress",
+                 request.target);
+}
+
 }  // namespace
 
 bool names_us(std::string_view host) {
@@ -79,13 +86,28 @@ bool is_form(const Request& request) {
   return request.content_type && has_media_type(*request.content_type, "application/x-www-form-urlencoded");
 }
 
+Response preflight_response(const Request& request) {
+  if (!request.is_origin_allowed) return origin_refusal(request);
+  Response response{204, {}, {}, {}};
+  response.headers =
+      "Access-Control-Allow-Methods: GET, POST, PUT, DELETE\r\n"
+      "Access-Control-Allow-Headers: Authorization, Content-Type, Idempotency-Key, traceparent, "
+      "tracestate\r\n"
+      "Access-Control-Max-Age: 600\r\n";
+  return response;
+}
+
+// Credentials are not allowed, because a token is never a cookie.
+std::string cors_headers(const Request& request) {
+  if (!request.is_origin_allowed) return {};
+  return fmt::format(
+      "Access-Control-Allow-Origin: {}\r\nAccess-Control-Expose-Headers: *\r\nVary: Origin\r\n",
+      *request.origin);
+}
+
 std::optional<Response> refuse_unsafe(const Request& request, std::string_view body_type) {
   if (request.method != "POST" && request.method != "PUT" && request.method != "DELETE") return std::nullopt;
-  if (request.origin) {
-    return problem(403, "origin_refused",
-                   "a request with an Origin header is refused: this port is not for web pages",
-                   request.target);
-  }
+  if (request.origin && !request.is_origin_allowed) return origin_refusal(request);
   const bool has_type = request.content_type && has_media_type(*request.content_type, body_type);
   const bool allows_form = request.method == "PUT" && body_type == "application/json";
   if (request.method == "DELETE" || has_type || (allows_form && is_form(request))) return std::nullopt;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "host/http/exchange.hpp"
@@ -18,8 +19,14 @@ bool names_us(std::string_view host);
 // Rejects a request whose Host header is missing or fails `names_us`. The error message suggests `port`.
 std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_t port);
 
-// Rejects a POST, PUT or DELETE with an Origin header, and a body of another media type than `body_type`. A
-// form may replace JSON in a PUT, which is safe because browsers send a preflight request first.
+// Answers the request by which a browser asks whether a web page may call the port (CORS). It has no token.
+// Requires: the request has an Origin header.
+Response preflight_response(const Request& request);
+// Returns the header lines that let an allowed web page read a response, or an empty string.
+std::string cors_headers(const Request& request);
+
+// Rejects a POST, PUT or DELETE from an origin that is not allowed, and a body of another media type than
+// `body_type`. A form may replace JSON in a PUT, which is safe because browsers send a preflight first.
 std::optional<Response> refuse_unsafe(const Request& request,
                                       std::string_view body_type = "application/json");
 

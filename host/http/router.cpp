@@ -129,6 +129,8 @@ const std::shared_ptr<const TokenFile>& Router::tokens() const {
 }
 
 std::optional<Response> Router::admit(Request& request) const {
+  request.is_origin_allowed = std::ranges::count(options_.allowed_origins, request.origin) > 0;
+  if (request.method == "OPTIONS" && request.origin) return preflight_response(request);
   if (request.is_outsider && options_.local_token && options_.local_token->is_in(request.authorization))
     request.is_outsider = false;
   if (needs_token(request)) {
@@ -253,12 +255,18 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
                              options_.answer_timeout * operation.timeout_factor,
                              {&operation, request.target, operation.access, deliver},
                              {options_.is_ingress, needs_token(request)}});
-  if (needs_token(request) && request.caller && handling.response && handling.response->next) {
-    // A stream ends when its token is revoked or expires.
-    handling.response->next = [next = std::move(handling.response->next), tokens = tokens(),
-                               header = request.authorization, needed = needed_grant(*route, segments)] {
-      const std::shared_ptr<const Caller> caller = tokens->authenticate(header);
-      return caller && caller->has(needed) ? next() : std::nullopt;
+  const bool streams = handling.response && handling.response->next;
+  if (!needs_token(request) || !request.caller || !(streams || handling.subscription)) return handling;
+  // A stream ends when its token is revoked or expires.
+  const auto is_allowed = [tokens = tokens(), header = request.authorization,
+                           needed = needed_grant(*route, segments)] {
+    const std::shared_ptr<const Caller> caller = tokens->authenticate(header);
+    return caller && caller->has(needed);
+  };
+  if (handling.subscription) handling.subscription->is_allowed = is_allowed;
+  if (streams) {
+    handling.response->next = [next = std::move(handling.response->next), is_allowed] {
+      return is_allowed() ? next() : std::nullopt;
     };
   }
   return handling;

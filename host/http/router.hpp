@@ -8,8 +8,10 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "host/http/audit.hpp"
 #include "host/http/local_token.hpp"
@@ -29,6 +31,7 @@ struct RouteOptions {
   // caller, for idempotency keys and the audit log.
   std::shared_ptr<const TokenFile> optional_tokens{};
   std::shared_ptr<const LocalToken> local_token{};  // may be null
+  std::vector<std::string> allowed_origins{};       // of the web pages that may call the port
 };
 
 // The table must outlive the router.
@@ -37,7 +40,7 @@ class Router {
   Router(const RouteTable& routes, RouteOptions options) : routes_(routes), options_(std::move(options)) {}
 
   // Authenticates and authorizes a client's request by its header, before the body is read. Sets `caller` and
-  // `audit`, and returns the response if the request is refused.
+  // `audit`, and returns the response if the request is refused, or is a browser's preflight.
   std::optional<Response> admit(Request& request) const;
   // Writes the audit line if the request is audited or was refused. Call it once for each of a
   // client's requests, with the final status. It does not use the request's body.

@@ -51,6 +51,7 @@ Result<Server> Server::start(ServerOptions options, const RouteTable& routes) {
   const std::size_t threads = options.threads;
   RouteOptions of_port{listener.port, options.answer_timeout, options.tokens,
                        is_public,     options.audit,          options.optional_tokens};
+  of_port.allowed_origins = options.allowed_origins;
   if (!options.tokens && !options.local_token_file.empty()) {
     of_port.local_token = std::make_shared<const LocalToken>(options.local_token_file,
                                                              host_and_port(options.address, listener.port));
@@ -78,6 +79,7 @@ IngressStatus Server::status() const {
   status.address = host_and_port(state.options.address, impl_->port);
   status.connections = state.connections;
   status.connections_max = state.options.connections_max;
+  status.followers = state.subscriptions;
   status.evictions_total = state.evictions;
   status.handshake_failures_total = state.handshake_failures;
   if (state.options.certificate)

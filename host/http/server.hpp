@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "host/api/ingress_status.hpp"
 #include "host/http/audit.hpp"
@@ -41,6 +42,7 @@ struct ServerOptions {
   bool is_ingress = false;
   AuditSink audit{};
   std::shared_ptr<const TokenFile> optional_tokens{};  // see RouteOptions
+  std::vector<std::string> allowed_origins{};          // likewise
   // Without `tokens`, the port admits this process's user, root, the members of `group`, and the holder of
   // the LocalToken, which the server writes to `local_token_file` unless that is empty.
   std::optional<std::uint32_t> group{};

@@ -93,6 +93,7 @@ management::ServerOptions HttpPorts::ingress_options(std::uint64_t memory_limit_
   options.is_ingress = true;
   options.threads = config_.ingress.threads;
   options.tokens = tokens_;
+  options.allowed_origins = config_.ingress.allowed_origins;
   options.group = group_;
   options.local_token_file = process::local_token_file(config_, "ingress");
   options.certificate = certificate_;

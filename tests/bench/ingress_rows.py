@@ -8,8 +8,10 @@ import pathlib
 import resource
 import subprocess
 import sys
+import tempfile
 import threading
 
+import follower_rows
 import kafka_rows
 import local_rows
 from kafka_runs import Runs
@@ -76,6 +78,28 @@ class IngressRows:
         with self.hosts.Host({**tables, "ingress": ingress.table}) as host:
             host.start_ready()
             yield ingress
+
+    def members(self, stack, tables, ingresses):
+        """Starts a cluster with one member for each ingress."""
+        from cluster_hosts import PATIENT, Member, free_ports
+
+        tables = {**tables, "journal": {"directory": stack.enter_context(tempfile.TemporaryDirectory())}}
+        cluster, ports = {**PATIENT, "members_min": len(ingresses)}, free_ports(len(ingresses))
+        hosts = [
+            Member(f"m{port}", port, [f"127.0.0.1:{ports[0]}"], cluster, {**tables, "ingress": ingress.table})
+            for port, ingress in zip(ports, ingresses, strict=True)
+        ]
+        for host in hosts:
+            stack.enter_context(host).start()
+        for host in hosts:
+            host.wait_ready()
+        return hosts
+
+    def follow_update_ms(self):
+        return follower_rows.follow_update_ms(self)
+
+    def follow_fan_out_ms(self):
+        return follower_rows.follow_fan_out_ms(self)
 
     def served(self, durability="none", keys="plain"):
         with self.host(durability) as ingress:
@@ -166,6 +190,8 @@ ROWS = (
     "ingress_call_us",
     "ingress_keyed",
     "ingress_hostile_p99",
+    "follow_update_ms",
+    "follow_fan_out_ms",
     "kafka_count_2_ingress",
     "tell_local_hardened",
 )

@@ -6,7 +6,7 @@ import re
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 FILE_NAME = re.compile(r"`([\w.-]+\.\w+)`:\s*\Z")
 FILE_LINK = re.compile(r"\]\(([^)#]+)\):\s*\Z")
-FILE_LANGUAGES = ("c", "cpp", "cmake", "proto", "python", "toml", "gdb")
+FILE_LANGUAGES = ("c", "cpp", "cmake", "html", "proto", "python", "toml", "gdb")
 TAB = re.compile(r"^<details(?: open)?><summary>(C\+\+|Python)</summary>\n(.*?)^</details>\n", re.M | re.S)
 END_OF_FILE = "SHOAL_DOCS_END_OF_FILE"
 

@@ -48,6 +48,7 @@ FEATURE_LAYERS = {
     "applications": ("calls",),
     "dead_letters": ("calls",),
     "event_time": ("diagnostics",),
+    "following": ("inspection",),
     "rehearsal": ("repair",),
     "repair": ("dead_letters",),
 }

@@ -10,6 +10,7 @@
 
 #include "host/engine/counters/log_bound.hpp"
 #include "host/engine/counters/turn_watch.hpp"
+#include "host/engine/entities/monitoring/followed_entities.hpp"
 #include "host/engine/entities/shard_lists.hpp"
 #include "host/engine/entities/timers/timer_queue.hpp"
 #include "host/engine/messages/lane_clock.hpp"
@@ -61,6 +62,7 @@ struct ShardSharedState {
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   bool are_rows_full = false;           // the lane must evict rows before it runs turns or replays
   EntityWatches watches;
+  FollowedEntities followed;
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;
   LogBound stop_timeout_lines;               // limits the log lines about entities that did not stop in time

@@ -83,28 +83,19 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
   return std::vector<std::string>(ids.begin(), ids.end());
 }
 
-struct StateQuery {
-  // Describes `stored` if it holds a state, and otherwise the active entity. [lane]
-  void answer(engine::Lane& lane, const journal::ReadState* stored) const {
-    if (lane.step() != engine::LaneStep::runs) return done(engine::shutting_down());
-    engine::show_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, done,
-                        stored != nullptr && stored->revision > 0 ? stored : nullptr);
-  }
+const journal::ReadState* unless_erased(const journal::ReadState* stored) {
+  return stored != nullptr && stored->revision > 0 ? stored : nullptr;
+}
 
-  journal::TypeNumber type;
-  ShardId shard;
-  std::string id;
-  management::Callback<management::EntityState> done;
-};
-
-// The state was current at some instant of the query, even if the entity has been activated since. [control]
+// [control]
 void answer_from_store(const HostParts& host, journal::LogShard shard, engine::Lane& lane,
                        const StateQuery& query) {
   const std::string_view id = query.id;
   auto states = host.store->read(shard, std::span(&id, 1));
-  if (!states) return query.done(engine::report_store_failure(host.lanes, shard, states.error()));
-  lane.put([query, state = std::move(states.value().front())](engine::Lane& owner) {
-    query.answer(owner, state ? &*state : nullptr);
+  if (!states) return query.fail(engine::report_store_failure(host.lanes, shard, states.error()));
+  lane.put([query, shard, state = std::move(states.value().front())](engine::Lane& owner) {
+    if (owner.step() != engine::LaneStep::runs) return query.fail(engine::shutting_down());
+    query.answer(owner, owner.find_shard(shard.type, shard.shard), unless_erased(state ? &*state : nullptr));
   });
 }
 
@@ -148,17 +139,15 @@ void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
 
 void show_state(const HostParts& host, const management::EntityPath& entity,
                 const management::Callback<management::EntityState>& done) {
-  host.on_entity(entity, done, [&host, id = entity.id, done](engine::Lane& lane, engine::Shard* shard) {
-    if (shard == nullptr || !shard->is_durable() || !shard->is_inactive(id))
-      return engine::show_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
-    const StateQuery query{shard->type_number(), shard->id(), id, done};
-    const engine::StoredStates& states = shard->states().ledger();
-    if (!states.is_in_store(id, engine::hash_of(id))) return query.answer(lane, states.find(id).get());
-    const bool is_queued = host.control.put([&host, &lane, query, log_shard = shard->journal()->log_shard()] {
-      answer_from_store(host, log_shard, lane, query);
-    });
-    if (!is_queued) done(control_queue_full());
-  });
+  const auto show = [id = entity.id, done](engine::Lane& lane, engine::Shard* shard,
+                                           const journal::ReadState* stored) {
+    engine::show_entity(lane.core().ctx, lane.core().outflow, shard, id, done, stored);
+  };
+  host.on_entity(
+      entity, done,
+      [&host, query = StateQuery{entity.id, done, show}](engine::Lane& lane, engine::Shard* shard) {
+        with_stored_state(host, lane, shard, query);
+      });
 }
 
 // The control thread checks the module's JSON, so that the lane does not spend time on that.
@@ -200,6 +189,18 @@ void watch(const HostParts& host, const management::TurnsQuery& query,
 }
 
 }  // namespace
+
+void with_stored_state(const HostParts& host, engine::Lane& lane, engine::Shard* shard, StateQuery query) {
+  if (shard == nullptr || !shard->is_durable() || !shard->is_inactive(query.id))
+    return query.answer(lane, shard, nullptr);
+  const engine::StoredStates& states = shard->states().ledger();
+  if (!states.is_in_store(query.id, engine::hash_of(query.id)))
+    return query.answer(lane, shard, unless_erased(states.find(query.id).get()));
+  const bool is_queued = host.control.put([&host, &lane, query, log_shard = shard->journal()->log_shard()] {
+    answer_from_store(host, log_shard, lane, query);
+  });
+  if (!is_queued) query.fail(control_queue_full());
+}
 
 void add_entity_queries(HostParts& host) {
   add_entity_routes(host.routes, std::bind_front(list_ids, std::cref(host)),

@@ -232,6 +232,7 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
       return {DeadLetterReason::none, true};
   }
   if (done.on_described) return {};
+  context_.notify_followers(entity.hash());
   if (const EditTurn edit = std::exchange(done.edit, {}); edit.run) {
     if (!done.is_edited) return {};
     edit.on_applied(turn);
