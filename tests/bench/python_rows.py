@@ -24,7 +24,9 @@ from window_rows import WindowRuns, processor_row
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "python"))
 
+import batch_rows  # noqa: E402
 import environment  # noqa: E402  (needs the path above)
+import recipes  # noqa: E402
 
 COMMAND = "./dev bench python"
 MODULE = HERE / "python_module.py"
@@ -61,7 +63,7 @@ class PythonRuns(JobRuns):
         os.environ["SHOAL_PYTHON_BRIDGE"] = str(build / "python/shoal/_bridge.abi3.so")
         # The figures are those of Debian's Python, and CLIENT has no build for 3.15.
         os.environ.setdefault("SHOAL_TEST_PYTHON", sys.executable)
-        self.python = environment.activate(CLIENT, "pydantic==2.14.4")
+        self.python = environment.activate(CLIENT, "pydantic==2.14.4", *recipes.PACKAGES)
         self.module = str(environment.pack(MODULE, folder / "stats.shoal"))
         self.operators = OperatorRuns(build, bootstrap, folder, self.numbers)
 
@@ -159,6 +161,8 @@ ROWS = {
     "python_model_state": functools.partial(state_row, "pydantic"),
     "python_edit_loop": functools.partial(row_without_floor, PythonRuns.edit_loop, "ms"),
     "python_entity_bytes": functools.partial(row_without_floor, PythonRuns.entity_bytes, "bytes"),
+    "python_inference": batch_rows.inference_row,
+    "python_read_model": batch_rows.read_model_row,
 }
 
 

@@ -13,6 +13,19 @@ class Asker:
     def inner_join(self, ctx: shoal.Context, rules: Rules, limit: int) -> None: ...
 
 
+class Service(shoal.Entity, blocking=True):
+    @shoal.handler
+    async def fetch(self, ctx: shoal.Context, url: str) -> int:
+        return len(url)
+
+    @shoal.handler(batch=shoal.Batch())
+    def lengths(self, contexts: list[shoal.Context], texts: list[str]) -> list[int]:
+        return [len(text) for text in texts]
+
+    @shoal.handler(batch=shoal.Batch())
+    async def store(self, contexts: list[shoal.Context], texts: list[str | None]) -> None: ...
+
+
 def mistakes(card: Card, asker: Asker, ctx: shoal.Context[Rules]) -> None:
     ctx.tell(Merchant.paymnet, "m")  # type: ignore[attr-defined]
     _ = ctx.settings.bursts  # type: ignore[attr-defined]
@@ -30,6 +43,13 @@ def mistakes(card: Card, asker: Asker, ctx: shoal.Context[Rules]) -> None:
     ctx.ask(CardHolder.get, "c", then=asker.labelled, data=1)  # type: ignore
     ctx.ask(CardHolder.get, "c", then=asker.labelled)  # type: ignore
     ctx.ask("other.get", "c", 1.5, then=asker.text)
+    ctx.ask(Service.fetch, "s", "url", then=asker.number)
+    ctx.ask(Service.fetch, "s", "url", then=asker.text)  # type: ignore
+    ctx.ask(Service.lengths, "s", "text", then=asker.number)
+    ctx.ask(Service.lengths, "s", ["text"], then=asker.number)  # type: ignore
+    ctx.ask(Service.lengths, "s", "text", then=asker.text)  # type: ignore
+    ctx.tell(Service.store, "s", "text")
+    ctx.tell(Service.store, "s", 1)  # type: ignore
     ctx.remind(asker.text, data=1)  # type: ignore
 
     join = shoal.ForeignKeyJoin(Rules, int, to="limit", key=lambda rules: rules.burst)

@@ -7,6 +7,7 @@ import environment
 
 python = environment.activate(
     "attrs==26.2.0",
+    "httpx==0.29.0",
     "hypothesis==6.179.0",
     "numpy==2.6.0; python_version >= '3.12'",
     "numpy==2.4.6; python_version < '3.12'",

@@ -1,6 +1,7 @@
 // The bridge's two entry points: the module functions to which every bundle's stub delegates, and the Python
 // extension `shoal._bridge`.
 
+#include <algorithm>
 #include <list>
 #include <string_view>
 #include <vector>
@@ -34,11 +35,18 @@ struct Tables {
     if (!has_alarms) type.on_alarm = nullptr;
     if (has_start) add_start_hook(type);
     if (type.state_version_min == 0) type.save_as = nullptr;
+    std::vector<shoal_batch_limits>& limits = batch_limits.emplace_back();
     for (shoal_message_type& message : messages.emplace_back(PyList_Size(list))) {
       message.size = sizeof(message);
-      if (!PyArg_ParseTuple(PyList_GetItem(list, type.message_count++), "sII", &message.name, &message.flags,
-                            &message.codec))
+      shoal_batch_limits& batch = limits.emplace_back();
+      if (!PyArg_ParseTuple(PyList_GetItem(list, type.message_count++), "sIIII", &message.name,
+                            &message.flags, &message.codec, &batch.size_max, &batch.wait_ms))
         return false;
+    }
+    if (std::any_of(limits.begin(), limits.end(), [](const auto& batch) { return batch.size_max != 0; })) {
+      type.batch_limits = limits.data();
+    } else {
+      type.receive_batch = nullptr;
     }
     type.messages = messages.back().data();
     factory = {sizeof(factory), static_cast<std::uint32_t>(types.size()), types.data()};
@@ -47,6 +55,7 @@ struct Tables {
 
   Object declarations;  // owns the names
   std::list<std::vector<shoal_message_type>> messages;
+  std::list<std::vector<shoal_batch_limits>> batch_limits;
   std::vector<shoal_entity_type> types;
   shoal_entity_factory factory{};
 };
@@ -131,6 +140,14 @@ PyObject* publish_metrics(PyObject*, PyObject* arguments) {
   return PyBool_FromLong(host == nullptr || host->publish_metrics(host->state, json) == SHOAL_STATUS_OK);
 }
 
+PyObject* interrupt_thread(PyObject*, PyObject* arguments) {
+  PyObject* exception = nullptr;
+  pthread_t thread{};
+  if (!PyArg_ParseTuple(arguments, "Ok", &exception, &thread)) return nullptr;
+  PyThreadState_SetAsyncExc(thread, exception);
+  return Py_NewRef(Py_None);
+}
+
 PyObject* interrupt_overdue(PyObject*, PyObject* arguments) {
   PyObject* exception = nullptr;
   std::int64_t clock_ms = 0;
@@ -156,6 +173,7 @@ extern "C" SHOAL_EXPORT const shoal_module shoal_python_bridge{
 PyMODINIT_FUNC PyInit__bridge() {
   static PyMethodDef functions[] = {{"log", write_log, METH_VARARGS, nullptr},
                                     {"publish_metrics", publish_metrics, METH_VARARGS, nullptr},
+                                    {"interrupt", interrupt_thread, METH_VARARGS, nullptr},
                                     {"interrupt_overdue", interrupt_overdue, METH_VARARGS, nullptr},
                                     {"encode_parts", encode_parts, METH_VARARGS, nullptr},
                                     {"decode_parts", decode_parts, METH_VARARGS, nullptr},

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstring>
 #include <utility>
+#include <vector>
 
 #include "shoal/detail/chunks.hpp"
 #include "turn_object.hpp"
@@ -21,9 +22,10 @@ struct Type {
   }
 
   const shoal_host& host;
-  Object parts;  // owns the next three objects
+  Object parts;  // owns the next four objects
   PyObject* object = nullptr;
   PyObject* turns = nullptr;  // a tuple that is indexed by TurnIndex
+  PyObject* run_batch = nullptr;
   PyTypeObject* context_class = nullptr;
   std::int64_t timeout_ms = 0;
   shoal_execution execution = SHOAL_EXECUTION_LANE;
@@ -102,19 +104,35 @@ void warn_of_second_lane(const shoal_host& host) {
                           "and run one host per core"));
 }
 
+// A turn's `ctx`, which the user's code may keep, but cannot use once this has been destroyed.
+class LentContext {
+ public:
+  LentContext(const Type& type, const shoal_turn* turn) : ctx_(PyType_GenericAlloc(type.context_class, 0)) {
+    if (!ctx_) return;
+    object().turn = turn;
+    object().thread = ::pthread_self();
+  }
+  LentContext(LentContext&&) = default;
+  ~LentContext() {
+    if (ctx_) object().turn = nullptr;
+  }
+
+  PyObject* get() const { return ctx_.get(); }
+
+ private:
+  TurnObject& object() const { return *reinterpret_cast<TurnObject*>(ctx_.get()); }
+
+  Object ctx_;
+};
+
 Object call_turn(const Type& type, const shoal_turn* turn, std::uint32_t index, shoal_bytes json,
                  const Object& input) {
   const Object state(to_python(json));
-  const Object ctx(PyType_GenericAlloc(type.context_class, 0));
-  if (!input || !state || !ctx) return nullptr;
-  auto& object = *reinterpret_cast<TurnObject*>(ctx.get());
-  object.turn = turn;
-  object.thread = ::pthread_self();
+  const LentContext ctx(type, turn);
+  if (!input || !state || ctx.get() == nullptr) return nullptr;
   const WatchedCall watched(type.timeout_ms, type.execution);
-  PyObject* result = PyObject_CallFunctionObjArgs(PyTuple_GetItem(type.turns, index), ctx.get(), state.get(),
-                                                  input.get(), nullptr);
-  object.turn = nullptr;
-  return watched.finish(result);
+  return watched.finish(PyObject_CallFunctionObjArgs(PyTuple_GetItem(type.turns, index), ctx.get(),
+                                                     state.get(), input.get(), nullptr));
 }
 
 shoal_status fail_turn(const shoal_turn* turn) {
@@ -133,6 +151,37 @@ shoal_status run_turn(void* type, void* slot, const shoal_turn* turn, std::uint3
 shoal_status receive(void* type, void* slot, const shoal_turn* turn, std::uint32_t index, shoal_bytes body) {
   const Gil gil;
   return run_turn(type, slot, turn, first_message_turn + index, to_python(body));
+}
+
+Object call_batch(const Type& type, std::uint32_t index, const shoal_batch_item* items, std::uint32_t count) {
+  const Object contexts(PyList_New(0));
+  const Object bodies(PyList_New(0));
+  if (!contexts || !bodies) return nullptr;
+  std::vector<LentContext> lent;
+  lent.reserve(count);
+  for (const shoal_batch_item* item = items; item != items + count; ++item) {
+    PyObject* ctx = lent.emplace_back(type, item->turn).get();
+    if (ctx == nullptr || PyList_Append(contexts.get(), ctx) < 0) return nullptr;
+    const Object body(to_python(item->body));
+    if (!body || PyList_Append(bodies.get(), body.get()) < 0) return nullptr;
+  }
+  const WatchedCall watched(type.timeout_ms, type.execution);
+  return watched.finish(PyObject_CallFunction(type.run_batch, "IOO", index, contexts.get(), bodies.get()));
+}
+
+shoal_status receive_batch(void* type, std::uint32_t index, shoal_batch_item* items, std::uint32_t count) {
+  const Gil gil;
+  const Object errors = call_batch(type_of(type), index, items, count);
+  if (!errors) return fail_turn(items->turn);
+  for (Py_ssize_t at = 0; at < PyList_Size(errors.get()); ++at) {
+    std::uint32_t place = 0;
+    shoal_bytes text{};
+    if (!PyArg_ParseTuple(PyList_GetItem(errors.get(), at), "IO&", &place, borrow_bytes, &text))
+      return fail_turn(items->turn);
+    items[place].turn->effects->set_error(items[place].turn, text);
+    items[place].status = SHOAL_STATUS_UNDECODABLE;
+  }
+  return SHOAL_STATUS_OK;
 }
 
 shoal_status on_reply(void* type, void* slot, const shoal_turn* turn, const shoal_reply* reply,
@@ -241,7 +290,7 @@ shoal_status configure_type(unsigned index, const Instance& instance, const shoa
   const Gil gil;
   Type type{instance.host, Object(PyObject_CallMethod(instance.generation.get(), "configure", "IN", index,
                                                       to_python(config.json)))};
-  if (!type.parts || !PyArg_ParseTuple(type.parts.get(), "OOOl", &type.object, &type.turns,
+  if (!type.parts || !PyArg_ParseTuple(type.parts.get(), "OOOOl", &type.object, &type.turns, &type.run_batch,
                                        &type.context_class, &type.timeout_ms))
     return take_failure().write_to(error);
   type.execution = instance.factory->types[index].execution;
@@ -278,6 +327,7 @@ shoal_entity_type entity_functions(std::size_t index) {
   type.construct = construct;
   type.destroy = destroy;
   type.receive = receive;
+  type.receive_batch = receive_batch;
   type.on_reply = on_reply;
   type.on_reminder = on_reminder;
   type.on_alarm = on_alarm;

@@ -163,11 +163,18 @@ PyObject* put_row(const shoal_turn& turn, PyObject* arguments) {
   return status_of(turn.effects->row_put(&turn, &row));
 }
 
+PyObject* share_turn(PyObject* self, PyObject* arguments) {
+  if (!PyArg_ParseTuple(arguments, "k", &reinterpret_cast<TurnObject*>(self)->loop_thread)) return nullptr;
+  return Py_NewRef(Py_None);
+}
+
 template <PyObject* (*function)(const shoal_turn&, PyObject*)>
 PyMethodDef turn_method(const char* name, int flags) {
   const auto checked = [](PyObject* self, PyObject* arguments) {
     const auto& object = *reinterpret_cast<TurnObject*>(self);
-    if (object.turn != nullptr && object.thread == ::pthread_self()) return function(*object.turn, arguments);
+    const pthread_t caller = ::pthread_self();
+    if (object.turn != nullptr && (caller == object.thread || caller == object.loop_thread))
+      return function(*object.turn, arguments);
     return PyErr_Format(PyExc_RuntimeError, "ctx is valid only during its turn, and on that turn's thread");
   };
   return {name, checked, flags, nullptr};
@@ -197,6 +204,7 @@ Object make_turn_class() {
       turn_method<get_rows_between>("_rows_between", METH_VARARGS),
       turn_method<put_row>("_row_put", METH_VARARGS),
       turn_method<with_bytes<&shoal_effects::row_erase>>("_row_erase", METH_O),
+      {"_share", share_turn, METH_VARARGS, nullptr},
       {}};
   static PyType_Slot slots[] = {{Py_tp_methods, methods}, {}};
   static PyType_Spec spec{"shoal._bridge.Turn", sizeof(TurnObject), 0, Py_TPFLAGS_BASETYPE, slots};

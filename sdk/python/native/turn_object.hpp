@@ -11,7 +11,8 @@ namespace shoal::python {
 struct TurnObject {
   PyObject base;
   const shoal_turn* turn;  // null once the turn has ended
-  pthread_t thread;        // the only one that may use the turn
+  pthread_t thread;        // the one that runs the turn
+  pthread_t loop_thread;   // the only other one that may use it; the GIL keeps their calls apart
 };
 
 // Requires: the GIL.

@@ -6,6 +6,7 @@ Derive a class from `Entity`, mark its methods with `handler`, and run `shoal pa
 
 from msgspec import field
 
+from ._batch import Batch
 from ._context import Context, Record
 from ._entity import Entity, flow, handler, on_alarm, on_reminder, on_reply, on_start
 from ._errors import AskError, DecodeError, EffectError, Retry
@@ -19,6 +20,7 @@ from ._windows import Window, Windows
 
 __all__ = [
     "AskError",
+    "Batch",
     "Context",
     "DecodeError",
     "Deque",

@@ -1,6 +1,6 @@
 """A handler's interface to the host."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from datetime import datetime, timedelta
 from types import EllipsisType
 from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar, Unpack, overload
@@ -84,6 +84,7 @@ class Record(msgspec.Struct, frozen=True):
 class Context(Turn, Generic[Settings]):
     """One turn of one entity. Using it after the turn, or on another thread, raises RuntimeError.
 
+    An async handler can also use it in the tasks that it starts, until it returns.
     Effects are buffered: the host releases them once the turn is committed, and discards them if it fails.
     An effect that the host refuses raises EffectError. Values are sent as JSON, but `bytes` as they are.
     """
@@ -193,7 +194,7 @@ class Context(Turn, Generic[Settings]):
     @overload
     def ask(
         self,
-        to: Callable[[Any, Any], R],
+        to: Callable[[Any, Any], Awaitable[R] | R],
         id: Id,
         *,
         then: Callable[[Any, R], object],
@@ -202,7 +203,7 @@ class Context(Turn, Generic[Settings]):
     @overload
     def ask(
         self,
-        to: Callable[[Any, Any], R],
+        to: Callable[[Any, Any], Awaitable[R] | R],
         id: Id,
         *,
         then: Callable[[Any, R, D], object],
@@ -212,7 +213,7 @@ class Context(Turn, Generic[Settings]):
     @overload
     def ask(
         self,
-        to: Callable[[Any, Any, B], R],
+        to: Callable[[Any, Any, B], Awaitable[R] | R],
         id: Id,
         body: B,
         *,
@@ -222,7 +223,7 @@ class Context(Turn, Generic[Settings]):
     @overload
     def ask(
         self,
-        to: Callable[[Any, Any, B], R],
+        to: Callable[[Any, Any, B], Awaitable[R] | R],
         id: Id,
         body: B,
         *,

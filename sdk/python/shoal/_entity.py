@@ -5,27 +5,40 @@ import inspect
 import re
 import sys
 import typing
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from types import CellType, FrameType
 from typing import Any, ClassVar, TypeVar, overload
 
 import msgspec
 
+from ._batch import Batch, paired
 from ._codec import encode_body
 from ._context import Context
 from ._method import Format
 from ._versions import Version
 
 F = TypeVar("F", bound=Callable[..., object])
+B = TypeVar("B")  # a message's body
+R = TypeVar("R")  # its reply
+BatchMethod = Callable[[Any, Any, list[B]], Awaitable[Sequence[R] | None] | Sequence[R] | None]
 
 
 @overload
 def handler(method: F, /) -> F: ...
 @overload
 def handler(*, name: str | None = None, format: Format = "json") -> Callable[[F], F]: ...
+@overload
 def handler(
-    method: F | None = None, /, *, name: str | None = None, format: Format = "json"
-) -> F | Callable[[F], F]:
+    *, name: str | None = None, format: Format = "json", batch: Batch
+) -> Callable[[BatchMethod[B, R]], Callable[[Any, Any, B], R]]: ...
+def handler(
+    method: F | None = None,
+    /,
+    *,
+    name: str | None = None,
+    format: Format = "json",
+    batch: Batch | None = None,
+) -> Any:
     """Mark a method `(self, ctx[, body])` as the handler of the message with its name, or with `name`.
 
     The body is decoded from JSON into its annotation. `bytes` gets it undecoded, and `Body | None` also
@@ -33,12 +46,18 @@ def handler(
 
     With the `format` "msgpack", the body is MessagePack, and with "text" a `str` in UTF-8. A function gets
     the bytes and returns the body; if it raises, the message is undecodable.
+
+    With `batch`, the method is `(self, contexts, bodies)`, whose lists have an element for each input.
+    It returns None, or a list of their replies. If it raises anything but Retry, each input is tried in a
+    batch of its own. A batch spans entities, so the class cannot have state. It is a blocking type.
     """
+    if not isinstance(batch, Batch | None):
+        raise TypeError("`batch` must be a shoal.Batch, such as shoal.Batch(size=500)")
     if not callable(format) and format not in ("json", "msgpack", "text"):
         raise ValueError('`format` must be "json", "msgpack", "text" or a function')
 
     def mark(method: F) -> F:
-        vars(method).update(_role="handler", _message=name or method.__name__, _format=format)
+        vars(method).update(_role="handler", _message=name or method.__name__, _format=format, _batch=batch)
         return method
 
     return mark(method) if method else mark
@@ -96,36 +115,52 @@ def on_start(method: F) -> F:
     return method
 
 
-def flow(*, to: str, format: Format = "json") -> Callable[[F], F]:
+def flow(*, to: str, format: Format = "json", batch: Batch | None = None) -> Callable[[F], F]:
     """Make a stateless function of one record's value an entity type with one message, both named like it.
 
     Its result goes to the sink `to`, with the record's key, unless it is None. A generator yields any number
     of results. `format` is as for `handler`. The function itself can still be called.
+
+    With `batch`, it takes a list of values, returns a list with one result for each, and may be async.
     """
 
     def mark(function: F) -> F:
         vars(function).update(_role="flow", _sink=to, _format=format, _address=(function.__name__,) * 2)
+        vars(function)["_batch"] = batch
         return function
 
     return mark
 
 
+def _forward(ctx: Context, sink: str, result: object) -> None:
+    key = ctx._default_key(True, "feed the flow from a source, or use a class that passes key=")
+    ctx._produce(sink, key, *encode_body(result), (), -1)
+
+
 def flow_class(function: Any) -> type["Entity"]:
     parameters = list(inspect.signature(function).parameters)
-    if len(parameters) != 1 or inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
-        raise TypeError(f"the flow {function.__name__} must have one parameter, and cannot be async")
+    place, batch = f"the flow {function.__name__}", function._batch
+    if len(parameters) != 1 or inspect.isasyncgenfunction(function):
+        raise TypeError(f"{place} must have one parameter, and cannot be an async generator")
+    if inspect.iscoroutinefunction(function) and not batch:
+        raise TypeError(f"{place} is async, so it needs `batch`, or a class with the keyword blocking=True")
     sink, is_generator = function._sink, inspect.isgeneratorfunction(function)
 
     def run(self: Entity, ctx: Context, body: Any) -> None:
         for result in function(body) if is_generator else (function(body),):
             if result is not None:
-                key = ctx._default_key(True, "feed the flow from a source, or use a class that passes key=")
-                ctx._produce(sink, key, *encode_body(result), (), -1)
+                _forward(ctx, sink, result)
 
+    def run_batch(self: Entity, ctx: list[Context], body: Any) -> None:
+        for one, result in paired(ctx, ctx[0]._loop.result_of(function(body)), place):
+            if result is not None:
+                _forward(one, sink, result)
+
+    method: Any = run_batch if batch else run
     hint = typing.get_type_hints(function, include_extras=True).get(parameters[0], Any)
-    run.__annotations__ = {"body": hint, "return": None}
-    vars(run)["_flow"] = function
-    method = handler(name=function.__name__, format=function._format)(run)
+    method.__annotations__ = {"body": hint, "return": None}
+    vars(method)["_flow"] = function
+    handler(name=function.__name__, format=function._format, batch=batch)(method)
     return typing.cast(
         type[Entity],
         EntityMeta(function.__name__, (Entity,), {"run": method}, name=function.__name__, emits=[sink]),
@@ -191,6 +226,7 @@ class Entity(msgspec.Struct, metaclass=EntityMeta):
     - `name`: the type's name. By default, the class `CardHolder` is the type `card-holder`.
     - `settings`: a dataclass into which `[types.NAME.config]` is decoded, for `Context.settings`.
     - `blocking`: if true, turns run in a thread pool and may wait for I/O. Such a type cannot be durable.
+      Its methods may be async, and then run on the module's one event loop, which they must not block.
     - `emits`: a list of the sinks that the handlers use. A host refuses to deploy the type without them.
     - `removed`: a list of former fields, which are dropped from stored states instead of being preserved.
     - `older`: a list with a `Version` for each former type of the state.

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import functools
 import inspect
 import re
 import typing
@@ -11,10 +12,12 @@ from typing import Any
 
 import msgspec
 
-from ._codec import DECODE_ERRORS, decode_text, encode, encode_exactly, encode_id, encode_plain, to_ms
+from ._batch import paired
+from ._codec import DECODE_ERRORS, MS, decode_text, encode, encode_exactly, encode_id, encode_plain, to_ms
 from ._collection import Collection, TurnRows
 from ._entity import Entity, flow_class, handler, marked, members
 from ._errors import AskError, DecodeError, Status, refused
+from ._event_loop import EventLoop
 from ._fields import nested_types
 from ._join_side import JoinSide
 from ._method import Method, Parameter
@@ -91,7 +94,15 @@ class EntityType:
             for name in names:
                 if names.count(name) > 1 or not NAME.fullmatch(name):
                     raise TypeError(f"'{name}' in {cls.__name__} must be unique, and match {NAME.pattern}")
-        self.messages: dict[str, Method] = {one._message: Method(one, "handler") for one in handlers}
+        has_batches = any(one._batch for one in marked(cls, "handler").values())
+        if has_batches and (cls.__struct_fields__ or collections):
+            raise TypeError(
+                f"{cls.__name__} has a batch handler, whose batches span entities, so it cannot have fields "
+                "or collections: keep them in another type, which asks this one"
+            )
+        self.is_blocking = bool(cls.__blocking__ or has_batches)
+        method_of = functools.partial(Method, is_blocking=self.is_blocking)
+        self.messages: dict[str, Method] = {one._message: method_of(one, "handler") for one in handlers}
         self._bodies = [(name, method.optional) for name, method in self.messages.items()]
         self.collections = {one._name: one for one in collections}
         self.operators = [one for one in collections if isinstance(one, Operator)]
@@ -101,11 +112,11 @@ class EntityType:
             for role, name in operator._callbacks.items():
                 Method(getattr(cls, name), role)
         self.hooks = {
-            role: [Method(one, role) for one in marked(cls, role).values()]
+            role: [method_of(one, role) for one in marked(cls, role).values()]
             for role in ("on_alarm", "on_start")
         }
         self.continuations = {
-            (role, function.__name__): Method(function, role)
+            (role, function.__name__): method_of(function, role)
             for role in ("on_reply", "on_reminder")
             for function in marked(cls, role).values()
         }
@@ -124,14 +135,15 @@ class EntityType:
     def declaration(self) -> tuple[object, ...]:
         """Return the ABI's name, execution and flags, which hooks exist, state versions and messages."""
         messages = []
-        for name, body in self._bodies:
-            flags = 0
+        for name, method in self.messages.items():
+            body, batch, flags = method.optional, method.batch, 0
             if body:
                 flags = ACCEPTS_NULL * body.accepts_none | EXACT_NUMBERS * (body.codec == MSGPACK)
                 flags |= NAMES_ENTITY * body.has_method("entity_id") | HAS_TIME * body.has_method(
                     "event_time"
                 )
-            messages.append((name, flags, body.codec if body else JSON))
+            limits = (batch.size, batch.wait // MS) if batch else (0, 0)
+            messages.append((name, flags, body.codec if body else JSON, *limits))
         roles = {role for role, _ in self.continuations}
         hooks = (
             "on_reply" in roles,
@@ -141,12 +153,12 @@ class EntityType:
         )
         flags = JUDGES_LATENESS | ROWS * bool(self.collections)
         versions = self.codec.versions.current, min(self.codec.versions.revertible, default=0)
-        return self.name, bool(self.cls.__blocking__), flags, *hooks, *versions, messages
+        return self.name, self.is_blocking, flags, *hooks, *versions, messages
 
-    def context_class(self, base: type, config: bytes) -> type:
+    def context_class(self, base: type, config: bytes, loop: EventLoop) -> type:
         settings = decode_settings(config, self.cls.__settings__, f"types.{self.name}.config")
         body = {"__slots__": (), "settings": settings, "_continuations": self.continuations}
-        return type("Context", (base,), body | {"_type_name": self.name})
+        return type("Context", (base,), body | {"_type_name": self.name, "_loop": loop})
 
     def initial_state(self) -> bytes:
         return encode_exactly(self.cls())
@@ -214,6 +226,24 @@ class EntityType:
 
     # Turns.
 
+    def run_batch(self, index: int, turns: list[Turn], inputs: list[bytes | None]) -> list[tuple[int, str]]:
+        """Run a batch of this message. Returns the place and error of each undecodable input."""
+        name, parameter = self._bodies[index]
+        assert parameter
+        method, contexts, bodies, errors = self.messages[name], [], [], []
+        for place, input in enumerate(inputs):
+            try:
+                bodies.append(_decode_message(name, parameter, input))
+                contexts.append(turns[place])
+            except DecodeError as error:
+                errors.append((place, str(error).encode(errors="backslashreplace").decode()))
+        # The handler gets its own list, since it may sort it.
+        results = method.function(self.cls(), contexts[:], bodies) if bodies else None
+        for turn, reply in paired(contexts, results, method.place):
+            if reply is not None and turn._expects_reply():
+                _send_reply(method, turn, reply)
+        return errors
+
     def _check_members(self) -> None:
         sinks = self.cls.__emits__
         if not isinstance(sinks, list | tuple) or not all(isinstance(sink, str) for sink in sinks):
@@ -247,6 +277,8 @@ class EntityType:
 
     def _handler_turn(self, method: Method) -> TurnFunction:
         function = method.function
+        if method.batch:
+            return self._turn(_refuse_single, method)
         if method.optional:
             return self._turn(function, method, method.optional)
         return self._turn(lambda entity, turn, _: function(entity, turn), method)
@@ -272,12 +304,7 @@ class EntityType:
                 entity = codec.decode(state)
             reply = run(entity, turn, input)
             if reply is not None and method and turn._expects_reply():
-                if method.is_plain_reply(reply):
-                    status = turn._reply(JSON, encode(reply))
-                else:
-                    status = turn._reply(*method.encode_reply(reply))
-                if status:
-                    raise refused(status, f"send the reply of {method.place}", too_large="it exceeds 1 MiB")
+                _send_reply(method, turn, reply)
             try:
                 # msgspec encodes whatever a field holds, so in general only decoding shows what comes back.
                 after = encode_plain(entity) if is_plain(entity) else codec.checked(entity)
@@ -330,6 +357,19 @@ class EntityType:
 @handler(name="wake")
 def _wake(self: Entity, ctx: Turn) -> None:
     pass
+
+
+def _refuse_single(*_: object) -> None:
+    raise TypeError("a batch handler cannot take a type's `stop_message`")
+
+
+def _send_reply(method: Method, turn: Turn, reply: object) -> None:
+    if method.is_plain_reply(reply):
+        status = turn._reply(JSON, encode(reply))
+    else:
+        status = turn._reply(*method.encode_reply(reply))
+    if status:
+        raise refused(status, f"send the reply of {method.place}", too_large="it exceeds 1 MiB")
 
 
 def _decode_message(name: str, parameter: Parameter, body: bytes | None) -> Any:

@@ -64,5 +64,6 @@ def refused(status: int, effect: str, **reasons: str) -> EffectError:
     """Describe a refused effect. `reasons` has the explanations by the name of the status."""
     name = Status(status).name.lower()
     reasons.setdefault("unsupported", 'the type is not durable: set its durability = "state"')
+    reasons.setdefault("wrong_phase", "a batch handler can only reply, emit, tell and reject")
     reasons.setdefault("overloaded", "the host's buffer is full: send less in one turn")
     return EffectError(f"cannot {effect}: {reasons.get(name, name)}")

@@ -24,7 +24,7 @@ def on_load(function: F) -> F:
     """Register a function that a host calls once the module has been imported, before its first turn.
 
     If it raises, or does not return within `node.module_load_timeout`, the module is refused. A process that
-    only checks or rehearses the module calls it too.
+    only checks or rehearses the module calls it too. An async function runs on the module's event loop.
     """
     add_hook("on_load", function)
     return function
@@ -34,15 +34,16 @@ def on_unload(function: F) -> F:
     """Register a function that a host calls when this version has no more entities, or the host stops.
 
     Use it to stop threads and close connections. The last one registered runs first, and all of them together
-    get the module's `config.turn_timeout`. They also run if the load fails.
+    get the module's `config.turn_timeout`. They also run if the load fails. An async function runs on the
+    module's event loop, whose remaining tasks are cancelled afterwards.
     """
     add_hook("on_unload", function)
     return function
 
 
 def add_hook(role: str, function: Callable[[], object]) -> None:
-    if not callable(function) or inspect.iscoroutinefunction(function):
-        raise TypeError(f"shoal.{role} needs a function that is not async")
+    if not callable(function):
+        raise TypeError(f"shoal.{role} needs a function")
     owner = calling_importer() or inspect.stack(0)[2].filename
     _hooks.append(Hook(role, function, owner))
 

@@ -23,6 +23,7 @@ from . import _bridge, _debugging, _fields, _method, _metrics, _schemas, _types,
 from ._context import Context
 from ._entity_type import EntityType, decode_settings, entity_types
 from ._errors import DecodeError, Retry, Status
+from ._event_loop import EventLoop
 from ._hooks import add_hook, take_hooks
 from ._importer import Importer, calling_importer, importer_of
 from ._manifest import Manifest
@@ -68,6 +69,7 @@ class Generation:
             f"{directory}/app/", self.manifest.modules + self.manifest.vendored, self.manifest.id
         )
         self.importer.locate, self.importer.adapt = _debugging.source_of, _adapt
+        self.loop = EventLoop(self.importer.entered)
         self.capsule = capsule  # identifies the generation to the bridge
         self.types: list[EntityType] = []
         self._has_warned_of_metrics = False
@@ -90,7 +92,7 @@ class Generation:
 
     def _start(self, step: Callable[[], Any]) -> Any:
         try:
-            return step()
+            return self.loop.result_of(step())
         except Exception as error:
             is_second = any(
                 one.types and one.importer.id == self.importer.id for one in _generations if one is not self
@@ -102,7 +104,8 @@ class Generation:
     def configure(self, index: int, config: bytes) -> tuple[object, ...]:
         one, enter = self.types[index], self.importer.entered()
         turns = tuple(map(_debugging.traced, one.turns))
-        return one, turns, enter(one.context_class)(HostContext, config), self.timeout_ms
+        context_class = enter(one.context_class)(HostContext, config, self.loop)
+        return one, turns, _debugging.traced(one.run_batch), context_class, self.timeout_ms
 
     def schemas(self) -> bytes:
         with self.importer.entered():
@@ -124,8 +127,17 @@ class Generation:
                 self._has_warned_of_metrics = True
                 self.log(WARNING, f"its metrics are not updated: {describe_failure(error)[1].decode()}")
 
+    def interrupt_stuck_loop(self) -> None:
+        loop = vars(self).get("loop")  # it may have been closed
+        if thread := loop and loop.stuck_thread(self.timeout_ms / 1000):
+            _bridge.interrupt(TurnTimeout, thread)
+
     def close(self) -> None:
-        self._run_unload_hooks()
+        self._run_unload_hooks(self.loop)
+        if not self.loop.close(self.timeout_ms / 1000):
+            self.log(
+                ERROR, "a cancelled asyncio task has not ended within config.turn_timeout: it is abandoned"
+            )
         _generations.remove(self)
         _metrics.registries.pop(self.importer, None)
         take_hooks(self.importer, "on_load")
@@ -133,7 +145,7 @@ class Generation:
         # All globals of the generation refer to its importer. They are not cleared, because that would break
         # a callback that is still registered somewhere.
         importer = weakref.ref(self.importer)
-        del self.importer, self.types
+        del self.importer, self.loop, self.types
         for clear_cache in (
             *getattr(typing, "_cleanups", ()),
             _method.parameter_of_class.cache_clear,
@@ -149,11 +161,11 @@ class Generation:
             )
             self.log(WARNING, f"a replaced version stays in memory until the host restarts, because {cause}")
 
-    def _run_unload_hooks(self) -> None:
+    def _run_unload_hooks(self, loop: EventLoop) -> None:
         def run() -> None:
             while hooks:
                 try:
-                    hooks.pop()()
+                    loop.result_of(hooks.pop()())
                 except BaseException as error:
                     self.log(
                         ERROR, f"an on_unload function has failed: {describe_failure(error)[1].decode()}"
@@ -243,6 +255,8 @@ def _run_watchdog() -> None:
         if not _debugging.is_paused():
             clock_ms += WATCHDOG_INTERVAL_MS
             _bridge.interrupt_overdue(TurnTimeout, clock_ms)
+            for generation in _generations[:]:
+                generation.interrupt_stuck_loop()
 
 
 # A lane releases the GIL after each turn. With the default of 5 ms, any busy thread would starve it.

@@ -17,6 +17,7 @@ import msgspec
 
 from ._aliases import without_aliases
 from ._assignable import is_assignable
+from ._batch import Batch, element_of
 from ._codec import DECODE_ERRORS, encode, encode_exactly, to_builtins
 from ._errors import AskError, Unfaithful
 from ._plain import SENT_LEAVES, plain_test
@@ -212,20 +213,34 @@ def parameter_of_class(cls: type, user: str) -> Parameter:
     return Parameter(cls, f"{user}, whose type is taken to be {cls.__name__},", None, None)
 
 
+def _awaiting(function: Any) -> Any:
+    @functools.wraps(function)
+    def run(entity: object, ctx: Any, *arguments: object) -> Any:
+        turns = ctx[:] if isinstance(ctx, list) else [ctx]
+        return turns[0]._loop.result_of(function(entity, ctx, *arguments), *turns)
+
+    return run
+
+
 class Method:
-    def __init__(self, function: Any, role: str) -> None:
+    def __init__(self, function: Any, role: str, *, is_blocking: bool = False) -> None:
         self.function = function
         self.name: str = getattr(function, "_stored_name", None) or function.__name__
         self.number = crc32c(self.name)
+        self.batch: Batch | None = getattr(function, "_batch", None)
         code = inspect.unwrap(function).__code__
         # A flow's handler calls the user's function.
         self._source = inspect.unwrap(getattr(function, "_flow", function))
         self.place = self.place_of("")
-        if code.co_flags & (inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR):
-            raise TypeError(
-                f"{self.place} is async or a generator, but a turn cannot be suspended: "
-                "use ctx.ask(..., then=...), or a blocking type"
-            )
+        if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR):
+            raise TypeError(f"{self.place} is a generator: use ctx.emit, or return a list")
+        if inspect.iscoroutinefunction(inspect.unwrap(function, stop=inspect.iscoroutinefunction)):
+            if not is_blocking:
+                raise TypeError(
+                    f"{self.place} is async, but only a blocking type can wait: give its class the keyword "
+                    "blocking=True, or if it must be durable, call such a type with ctx.ask(..., then=...)"
+                )
+            self.function = _awaiting(function)
         given = list(inspect.signature(function).parameters.values())
         allowed, required = SIGNATURES[role]
         is_positional = all(one.kind <= one.POSITIONAL_OR_KEYWORD for one in given)
@@ -233,12 +248,20 @@ class Method:
             raise TypeError(f"{self.place} must have the parameters (self, ctx, {', '.join(allowed)})")
         hints = typing.get_type_hints(function, include_extras=True)
         hints = {name: without_aliases(hint) for name, hint in hints.items()}
+        if self.batch:
+            if len(given) != 3:
+                raise TypeError(
+                    f"{self.place} takes a batch, so it needs the parameters (self, contexts, bodies)"
+                )
+            hints[given[2].name] = element_of(hints.get(given[2].name, Any), f"the input of {self.place}")
+            if hints.get("return") is not types.NoneType:
+                hints["return"] = element_of(hints.get("return", Any), f"the result of {self.place}")
         self.parameters = []
         # An operator passes objects to its methods.
         for one, use in zip(given[2:], allowed if role.startswith(("handler", "on_")) else (), strict=False):
             hint, user = hints.get(one.name, Any), f"`{one.name}` of {self.place}"
             format: Any = None if use == "data" else getattr(function, "_format", "json")
-            self.parameters.append(Parameter(hint, user, one.default, format))
+            self.parameters.append(Parameter(hint, user, one.empty if self.batch else one.default, format))
         self.optional = self.parameters[-1] if len(self.parameters) > required else None
         vars(getattr(function, "_flow", function))["_method"] = self
         self.result = hints.get("return", Any)

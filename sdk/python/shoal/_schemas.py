@@ -13,7 +13,7 @@ from ._entity_type import EntityType
 from ._fields import is_model
 from ._row_keys import INT64, TIME
 from ._stored import STRUCTS, NoValue, removed_fields
-from ._turn import BYTES
+from ._turn import BYTES, JSON
 from ._types import Converter, adapter_of, is_optional, stand_in, with_stand_ins
 from ._versions import Versions
 
@@ -91,6 +91,15 @@ def stored_shapes(types: list[EntityType]) -> bytes:
                 )
                 entry = dict(type=one.name, role="reminder", name=str(method.number), codec="json")
                 values.append(entry | {"version": 1, "value": value, "writes": True})
+    # A host compares these with what other modules send.
+    for one in types:
+        for name, method in one.messages.items():
+            reply = method._reply if method._reply and not method._reply.accepts_none else None
+            for role, part in ("receives", method.optional), ("replies", reply):
+                if part and part.codec != BYTES:
+                    codec = "json" if part.codec == JSON else "msgpack"
+                    entry = dict(type=one.name, role=role, name=name, codec=codec)
+                    values.append(entry | {"version": 1, "value": table.index(part.converter.info), "writes": True})
     return encode(
         {"language": "python", "collections": collections, "values": values, "shapes": table.shapes}
     )

@@ -49,12 +49,13 @@ class Input:
     is_for_worker: bool = False
     expects_reply: bool = False
     reply_to: "Input | None" = None
+    reply: tuple[int, bytes | None] | None = None  # the codec and body, once the turn has succeeded
 
 
 class SimulatedTurn(Context[Any]):
     def __init__(self, input: Input, stored: Stored, now_ms: int, addresses: Container[str]) -> None:
         self.input, self.stored, self.now_ms, self.addresses = input, stored, now_ms, addresses
-        self.has_ended = self.is_erased = self.is_accepted = self.is_late = False
+        self.has_ended = self.is_batched = self.is_erased = self.is_accepted = self.is_late = False
         self.reply: tuple[int, bytes | None] | None = None
         self.emits: list[tuple[str, bytes | None, int, bytes | None, int]] = []
         self.messages: list[tuple[Input, tuple[Ask, ...]]] = []
@@ -64,6 +65,9 @@ class SimulatedTurn(Context[Any]):
         if self.has_ended:
             raise RuntimeError("ctx is valid only during its turn")
         return Status.OK
+
+    def _share(self, thread: int) -> None:
+        pass
 
     def _times(self) -> tuple[int, int, int]:
         self._ok()
@@ -101,6 +105,8 @@ class SimulatedTurn(Context[Any]):
         return self._ok()
 
     def _send(self, to: str, name: str, id: bytes, codec: int, body: bytes | None, *ask: Ask) -> int:
+        if ask and self.is_batched:
+            return Status.WRONG_PHASE
         if not 1 <= len(id) <= KEY_BYTES_MAX:
             return Status.INVALID_ARGUMENT
         if f"{to}.{name}" not in self.addresses:
@@ -109,6 +115,8 @@ class SimulatedTurn(Context[Any]):
         return self._ok()
 
     def _set_reminder(self, name: str, due_ms: int, interval_ms: int, then: int, payload: bytes) -> int:
+        if self.is_batched:
+            return Status.WRONG_PHASE
         self.stored.reminders[name] = due_ms, interval_ms, then, payload
         return self._ok()
 

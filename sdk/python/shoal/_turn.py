@@ -2,6 +2,10 @@
 
 from abc import ABC, abstractmethod
 from types import EllipsisType
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ._event_loop import EventLoop
 
 BYTES, JSON, MSGPACK = range(3)
 EQUAL, AT_OR_AFTER, AFTER, BEFORE = range(4)
@@ -23,6 +27,11 @@ class Turn(ABC):
 
     # The name of the entity's type, which has its own subclass.
     _type_name: str
+    _loop: "EventLoop"
+
+    @abstractmethod
+    def _share(self, thread: int) -> None:
+        """Let this other thread use the turn too."""
 
     @abstractmethod
     def _times(self) -> tuple[int, int, int]:

@@ -1,15 +1,17 @@
 """Runs a module's entities without a host, through the same turn functions and codecs."""
 
+import contextlib
 import heapq
 import itertools
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import UTC, datetime, timedelta
 from types import ModuleType, NoneType
 from typing import Any, TypeVar, cast
 
 import msgspec
 
+from ._batch import Batch
 from ._codec import MS, Id, decode_text, encode, encode_body, encode_id, from_ms, to_ms
 from ._collection import Collection
 from ._context import Address, split_address
@@ -23,7 +25,8 @@ from ._entity_type import (
     EntityType,
     entity_types,
 )
-from ._errors import AskError, EffectError, Status
+from ._errors import AskError, DecodeError, EffectError, Status
+from ._event_loop import EventLoop
 from ._hooks import hooks_beside
 from ._method import encode_message
 from ._simulated_turn import Input, SimulatedTurn, Stored
@@ -35,6 +38,8 @@ __all__ = ["Kit"]
 E = TypeVar("E", bound=Entity)
 
 _TURNS_MAX = 1_000_000
+# All kits share it, because a module's global clients are bound to their loop, and outlive a kit.
+_loop = EventLoop(contextlib.nullcontext)
 
 
 def _decoded(codec: int, body: bytes | None, annotation: Any = Any) -> Any:
@@ -49,7 +54,8 @@ class Kit:
     """Runs all entity types of a module on the calling thread, with a simulated clock and watermark.
 
     Each call returns once all resulting messages have been handled. A turn that fails has no effects, and its
-    exception reaches the test. Every type is durable, and every sink exists.
+    exception reaches the test. Every type is durable, and every sink exists. Coroutines run on an event loop
+    in another thread, which all kits share.
 
     - `settings` has each type's `config` table, as a dict or an object of its settings class.
     - `external` stands in for other modules. It maps "type.message" to a function that takes the id and the
@@ -92,18 +98,20 @@ class Kit:
         self._stored: dict[tuple[str, bytes], Stored] = {}
         self._workers: set[tuple[str, bytes]] = set()  # as `start` and `send` have named them
         self._queue: deque[Input] = deque()
+        self._batched: list[Input] = []  # waits until the queue is empty
+        self._is_collecting = False
         # Heaps of due times, with entries that may be stale.
         self._alarms: dict[str, list[tuple[int, bytes]]] = {}
         self._reminders: list[tuple[int, str, bytes, str]] = []
         self._offsets = itertools.count()
         self.replace(module)
         for function in hooks_beside(module, "on_load"):
-            function()
+            _loop.result_of(function())
 
     def close(self) -> None:
         """Run the module's `on_unload` functions."""
         for function in reversed(hooks_beside(self._module, "on_unload")):
-            function()
+            _loop.result_of(function())
 
     def start(self, cls: type[Entity], id: Id = 0) -> None:
         """Run a worker's `on_start` method."""
@@ -162,6 +170,16 @@ class Kit:
         reply = self._deliver(input)
         return reply and _decoded(*reply, Any if result is NoneType else result)
 
+    @contextlib.contextmanager
+    def batch(self) -> Iterator[None]:
+        """Collect the input of batch handlers, and run it in batches at the block's end or at an `ask`."""
+        was_collecting, self._is_collecting = self._is_collecting, True
+        try:
+            yield
+        finally:
+            self._is_collecting = was_collecting
+        self._drain(runs_batches=not was_collecting)
+
     def state(self, cls: type[E], id: Id) -> E:
         """Return a copy of an entity's state, which has the defaults if the entity does not exist."""
         state = self._stored.get((cls.__type_name__, encode_id(id)), Stored()).state
@@ -198,7 +216,7 @@ class Kit:
         for name in self._types.keys() - types.keys():
             raise LookupError(f"{module.__name__} lacks the type '{name}'")
         turn_classes = {
-            name: one.context_class(SimulatedTurn, encode(self._settings.get(name, {})))
+            name: one.context_class(SimulatedTurn, encode(self._settings.get(name, {})), _loop)
             for name, one in types.items()
         }
         converted = {key: stored.copy() for key, stored in self._stored.items()}
@@ -260,16 +278,59 @@ class Kit:
         return Input(type_name, encode_id(id), message, encode_message(format, body)[1])
 
     def _deliver(self, first: Input, stored: Stored | None = None) -> tuple[int, bytes | None] | None:
-        reply = self._run(first, stored)
+        if self._batch_of(first):
+            self._batched.append(first)
+        else:
+            first.reply = self._run(first, stored)
+        self._drain(runs_batches=first.expects_reply or not self._is_collecting)
+        return first.reply
+
+    def _drain(self, *, runs_batches: bool) -> None:
         for _ in range(_TURNS_MAX):
             if not self._queue:
-                return reply
-            input = self._queue.popleft()
-            status, body = self._handle(input)
-            if input.reply_to:
-                input.reply_to.content += status, body
-                self._queue.append(input.reply_to)
+                if not (self._batched and runs_batches):
+                    return
+                self._run_batch(self._batched[0])
+            elif self._batch_of(input := self._queue.popleft()):
+                self._batched.append(input)
+            else:
+                self._answer(input, *self._handle(input))
         raise RuntimeError(f"the entities are still sending messages after {_TURNS_MAX:,} turns")
+
+    def _answer(self, input: Input, status: int, body: bytes | None) -> None:
+        if input.reply_to:
+            input.reply_to.content += status, body
+            self._queue.append(input.reply_to)
+
+    def _batch_of(self, input: Input) -> Batch | None:
+        if input.type_name not in self._types or f"{input.type_name}.{input.turn}" in self._external:
+            return None
+        method = self._types[input.type_name].messages.get(str(input.turn))
+        return method.batch if method else None
+
+    def _run_batch(self, first: Input) -> None:
+        name, size = first.type_name, cast(Batch, self._batch_of(first)).size
+        turns: list[Any] = []
+        waiting, self._batched = self._batched, []
+        for input in waiting:
+            if (input.type_name, input.turn) == (name, first.turn) and len(turns) < size:
+                input.is_for_worker = (name, input.id) in self._workers
+                turns.append(self._turn_classes[name](input, Stored(), self._now_ms, self._addresses))
+                turns[-1].is_batched = True
+            else:
+                self._batched.append(input)
+        index = list(self._types[name].messages).index(str(first.turn))
+        try:
+            errors = dict(self._types[name].run_batch(index, turns, [one.input.content for one in turns]))
+        finally:
+            for turn in turns:
+                turn.has_ended = True
+        for turn in (one for place, one in enumerate(turns) if place not in errors):
+            turn.input.reply, body = turn.reply, turn.reply and turn.reply[1]
+            self._release_effects(turn)
+            self._answer(turn.input, Status.NO_REPLY if body is None else Status.OK, body)
+        for error in errors.values():
+            raise DecodeError(error)
 
     def _handle(self, input: Input) -> tuple[int, bytes | None]:
         if function := self._external.get(f"{input.type_name}.{input.turn}"):

@@ -21,6 +21,7 @@ def test_the_examples(tmp_path, monkeypatch, capsys):
         flight = flights.Flight("JFK", distance, noon, delay)
         kit.send(flights.Route.flight, "r", flight)
         kit.send(flights.long_haul, "N1", flight, worker=0)
+    assert kit.ask(flights.Eta.minutes, "N1", flight) == 12.5
     kit.close_windows()
     kit.start(flights.Report)
     kit.advance(timedelta(hours=1))
@@ -29,4 +30,5 @@ def test_the_examples(tmp_path, monkeypatch, capsys):
     assert kit.emitted["rushes"] == [("r", {"from": "2013-01-01T12:00:00Z", "flights": 2})]
     assert len(kit.emitted["recoveries"]) == 1
     assert [key for key, _ in kit.emitted["long-flights"]] == ["N1"]
+    assert flights.CLIENT.is_closed
     assert "all is well" in capsys.readouterr().out
