@@ -126,6 +126,16 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "let the backlog run: resume paused sources, and solve the other issues; or, to erase them "
                   "regardless, apply types.{type}.erase_by = \"clock\"",
      .command = "shoal status"},
+    {.code = "erasure_overdue",
+     .message = "the journal still has entities of type {type} whose deadline for erasure has passed",
+     .cause = "a checkpoint has not ended yet",
+     .next_step = "solve the cause, or the issues of the journal and the sinks; the shards then catch up",
+     .command = "shoal type purge {type}"},
+    {.code = "publish_incomplete",
+     .message = "the topic of type {type} still lacks some of its existing states",
+     .cause = "they are being published",
+     .next_step =
+         "wait; if the cause names an entity, repair or erase it, or load a module that can read it"},
     {.code = "breaker_open",
      .next_step = "load a module that handles the input; or, to turn it into dead letters, run "
                   "'shoal type resume {type} --keep-rejecting'",
@@ -224,6 +234,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "sink_missing",
      .message = "the application lacks a sink that a type declares, so turns that emit to it fail",
      .next_step = "add a [[sinks]] entry with that name and its topic",
+     .command = "shoal app show"},
+    {.code = "message_mismatch",
+     .message = "a module sends a message that its receiver cannot handle, so such messages fail",
+     .next_step = "deploy a version of the sender or of the receiver that matches the other",
      .command = "shoal app show"},
     {.code = "module_failed",
      .message = "a module cannot be loaded",

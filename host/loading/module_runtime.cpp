@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/engine/turns/crash_report.hpp"
+#include "host/deployment/typed_messages.hpp"
 #include "host/loading/module_fit.hpp"
 #include "host/loading/module_info.hpp"
 #include "host/loading/restart_advice.hpp"
@@ -161,6 +162,7 @@ void ModuleRuntime::add(Loaded loaded, const config::Config& config) {
   engine::report_crashes_of(generation);
   retire([&](const Loaded& earlier) { return earlier.file == loaded.file; });
   loaded.signature = control::signature_of(begun);
+  loaded.shapes = modules::read_stored_shapes(generation.stored_shapes()).value_or(modules::StoredShapes{});
   loaded_.push_back(std::move(loaded));
 }
 
@@ -408,13 +410,24 @@ void ModuleRuntime::add_issues(management::Check& issues) const {
 
 void ModuleRuntime::add_warnings(const config::Config& config,
                                  std::vector<management::HealthIssue>& warnings) const {
+  std::vector<deployment::Correspondent> all;
   for (const Loaded& loaded : loaded_) {
     if (loaded.is_standby) continue;
+    all.push_back({loaded.module, &loaded.signature, &loaded.shapes});
     for (const auto& [type, sink] : missing_sinks(config, loaded.signature)) {
       warnings.push_back({.code = "sink_missing",
                           .cause = fmt::format("type {} of module {} {} emits to sink '{}'", type,
                                                loaded.module, loaded.begun.generation->version(), sink)});
     }
+    for (const std::string& metric : loaded.begun.generation->overflowed_metrics())
+      warnings.push_back({.code = "metric_overflow", .cause = metric + " of module " + loaded.module});
+  }
+  const bool knows_all_types = std::ranges::all_of(config.modules, [&](const config::Module& module) {
+    return std::ranges::count(all, module.name, &deployment::Correspondent::module) > 0;
+  });
+  for (const deployment::MessageMismatch& mismatch : message_mismatches(all)) {
+    if (mismatch.receiver != nullptr || knows_all_types)
+      warnings.push_back({.code = "message_mismatch", .cause = mismatch.text});
   }
 }
 
@@ -488,6 +501,8 @@ std::vector<management::PublishedMetrics> ModuleRuntime::published_metrics() con
   std::vector<management::PublishedMetrics> all;
   const std::lock_guard lock(mutex_);
   for (const auto& generation : measured_) {
+    all.push_back({generation->id(), generation->number().value,
+                   std::make_shared<const std::string>(generation->metric_families())});
     if (auto json = generation->published_metrics())
       all.push_back({generation->id(), generation->number().value, std::move(json)});
   }

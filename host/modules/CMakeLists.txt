@@ -16,5 +16,6 @@ shoal_library(shoal_modules
           mapping.cpp module_interface.cpp noexec.cpp process_libraries.cpp registry.cpp
           temporary_directory.cpp thread_exits.cpp type_state.cpp
   LINKS shoal_module_input)
-target_link_libraries(shoal_modules PRIVATE shoal_child_process shoal_config ${CMAKE_DL_LIBS})
+target_link_libraries(shoal_modules PRIVATE shoal_child_process shoal_config ${CMAKE_DL_LIBS}
+                                            nlohmann_json::nlohmann_json)
 target_link_options(shoal_modules INTERFACE LINKER:--export-dynamic-symbol=shoal_bundle_dlopen)

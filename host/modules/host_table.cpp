@@ -1,14 +1,19 @@
 #include "host/modules/host_table.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <new>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
-#include "shoal/detail/names.hpp"
+#include "shoal/detail/metric_table.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::modules {
@@ -31,6 +36,27 @@ void release(void* /*state*/, void* memory, std::uint64_t /*size*/, std::uint64_
   }
 }
 
+using shoal::detail::MetricTable;
+
+void add_samples(const MetricTable::Definition& metric, const MetricTable::Reading& reading,
+                 nlohmann::json& samples) {
+  nlohmann::json labels = nlohmann::json::object();
+  for (std::size_t index = 0; index < reading.labels.size(); ++index)
+    labels[metric.labels[index]] = reading.labels[index];
+  if (reading.labels.size() < metric.labels.size()) labels["overflow"] = "true";
+  const auto add = [&](const char* suffix, const nlohmann::json& with, auto value) {
+    samples.push_back(nlohmann::json::array({suffix, with, fmt::format("{}", value)}));
+  };
+  if (metric.kind != SHOAL_METRIC_HISTOGRAM) return add("", labels, reading.values.back());
+  nlohmann::json bucket = labels;
+  for (std::size_t index = 0; index < reading.values.size(); ++index) {
+    bucket["le"] = index < metric.bounds.size() ? fmt::format("{}", metric.bounds[index]) : "+Inf";
+    add("_bucket", bucket, reading.values[index]);
+  }
+  add("_sum", labels, reading.sum);
+  add("_count", labels, reading.values.back());
+}
+
 }  // namespace
 
 HostTable::HostTable(std::string module, std::string host_version, LogFunction log,
@@ -40,19 +66,26 @@ HostTable::HostTable(std::string module, std::string host_version, LogFunction l
       log_(std::move(log)),
       data_directory_(std::move(data_directory)),
       cache_directory_(std::move(cache_directory)),
-      abi_{sizeof(shoal_host),
-           SHOAL_ABI,
-           this,
-           host_version_.c_str(),
-           {sizeof(shoal_allocator), 0, nullptr, &allocate, &release},
-           &HostTable::abi_log,
-           &HostTable::abi_register_metric,
-           &HostTable::abi_update_metric,
-           &HostTable::abi_set_not_ready,
-           &HostTable::abi_set_ready,
-           data_directory_.empty() ? nullptr : data_directory_.c_str(),
-           cache_directory_.empty() ? nullptr : cache_directory_.c_str(),
-           &HostTable::abi_publish_metrics} {}
+      metrics_(std::make_unique<MetricTable>()) {
+  abi_.size = sizeof(shoal_host);
+  abi_.abi = SHOAL_ABI;
+  abi_.state = this;
+  abi_.version = host_version_.c_str();
+  abi_.allocator = {sizeof(shoal_allocator), 0, nullptr, &allocate, &release};
+  abi_.log = &abi_log;
+  abi_.set_not_ready = &abi_set_not_ready;
+  abi_.set_ready = &abi_set_ready;
+  abi_.data_directory = data_directory_.empty() ? nullptr : data_directory_.c_str();
+  abi_.cache_directory = cache_directory_.empty() ? nullptr : cache_directory_.c_str();
+  abi_.publish_metrics = &abi_publish_metrics;
+  MetricTable::bind<&metrics_of>(abi_);
+}
+
+HostTable::~HostTable() = default;
+
+MetricTable& HostTable::metrics_of(void* state) { return *static_cast<HostTable*>(state)->metrics_; }
+
+void HostTable::close_registration() { metrics_->close_registration(); }
 
 void HostTable::log(shoal_log_level level, std::string_view text) const {
   if (!log_) {
@@ -75,65 +108,10 @@ void HostTable::abi_log(void* state, shoal_log_level level, shoal_bytes text) {
 void HostTable::abi_set_not_ready(void* state, shoal_bytes reason) noexcept {
   auto& self = *static_cast<HostTable*>(state);
   self.readiness_.set_reason(to_view(reason));
-  if (self.registration_open_ && !self.readiness_.is_declared()) self.readiness_.declare_not_ready();
+  if (self.metrics_->is_open() && !self.readiness_.is_declared()) self.readiness_.declare_not_ready();
 }
 
 void HostTable::abi_set_ready(void* state) { static_cast<HostTable*>(state)->readiness_.set_ready(); }
-
-shoal_status HostTable::abi_register_metric(void* state, shoal_metric_kind kind, shoal_bytes name,
-                                            shoal_bytes help, std::uint32_t* metric) {
-  if (metric == nullptr) {
-    return SHOAL_STATUS_INVALID_ARGUMENT;
-  }
-  try {
-    return static_cast<HostTable*>(state)->register_metric(kind, to_view(name), to_view(help), *metric);
-  } catch (const std::bad_alloc&) {
-    return SHOAL_STATUS_OUT_OF_MEMORY;
-  }
-}
-
-shoal_status HostTable::register_metric(shoal_metric_kind kind, std::string_view name, std::string_view help,
-                                        std::uint32_t& metric) {
-  if (!registration_open_) {
-    return SHOAL_STATUS_WRONG_PHASE;
-  }
-  if (!detail::is_metric_name(name) || (kind != SHOAL_METRIC_COUNTER && kind != SHOAL_METRIC_GAUGE)) {
-    return SHOAL_STATUS_INVALID_ARGUMENT;
-  }
-  const std::uint32_t count = metric_count_.load(std::memory_order_relaxed);
-  for (std::uint32_t index = 0; index < count; ++index) {
-    if (metrics_[index].name == name) {
-      metric = index;
-      return metrics_[index].kind == kind ? SHOAL_STATUS_OK : SHOAL_STATUS_INVALID_ARGUMENT;
-    }
-  }
-  if (count == metrics_max) {
-    return SHOAL_STATUS_TOO_LARGE;
-  }
-  metrics_[count].kind = kind;
-  metrics_[count].name = name;
-  metrics_[count].help = detail::utf8_prefix(help, help_bytes_max);
-  metric_count_.store(count + 1, std::memory_order_release);
-  metric = count;
-  return SHOAL_STATUS_OK;
-}
-
-shoal_status HostTable::abi_update_metric(void* state, std::uint32_t metric, std::int64_t value) {
-  auto& self = *static_cast<HostTable*>(state);
-  if (metric >= self.metric_count_.load(std::memory_order_acquire)) {
-    return SHOAL_STATUS_INVALID_ARGUMENT;
-  }
-  Metric& updated = self.metrics_[metric];
-  if (updated.kind == SHOAL_METRIC_GAUGE) {
-    updated.value.store(value, std::memory_order_relaxed);
-    return SHOAL_STATUS_OK;
-  }
-  if (value < 0) {
-    return SHOAL_STATUS_INVALID_ARGUMENT;
-  }
-  updated.value.fetch_add(value, std::memory_order_relaxed);
-  return SHOAL_STATUS_OK;
-}
 
 shoal_status HostTable::abi_publish_metrics(void* state, shoal_bytes json) noexcept {
   if (json.size > published_bytes_max) return SHOAL_STATUS_TOO_LARGE;
@@ -150,14 +128,36 @@ std::shared_ptr<const std::string> HostTable::published_metrics() const {
 }
 
 std::vector<MetricValue> HostTable::metrics() const {
-  const std::uint32_t count = metric_count_.load(std::memory_order_acquire);
   std::vector<MetricValue> values;
-  values.reserve(count);
-  for (std::uint32_t index = 0; index < count; ++index) {
-    const Metric& metric = metrics_[index];
-    values.push_back({metric.name, metric.help, metric.kind, metric.value.load(std::memory_order_relaxed)});
+  for (std::uint32_t number = 0; number < metrics_->count(); ++number) {
+    const MetricTable::Definition& metric = metrics_->definition(number);
+    if (metric.is_plain())
+      values.push_back(
+          {metric.name, metric.help, metric.kind, metrics_->read(number).front().values.front()});
   }
   return values;
+}
+
+std::string HostTable::metric_families() const {
+  static constexpr std::array kinds{"counter", "gauge", "histogram"};
+  nlohmann::json families = nlohmann::json::array();
+  for (std::uint32_t number = 0; number < metrics_->count(); ++number) {
+    const MetricTable::Definition& metric = metrics_->definition(number);
+    if (metric.is_plain()) continue;
+    nlohmann::json samples = nlohmann::json::array();
+    for (const MetricTable::Reading& reading : metrics_->read(number)) add_samples(metric, reading, samples);
+    families.push_back(nlohmann::json::array(
+        {metric.name, kinds.at(metric.kind - SHOAL_METRIC_COUNTER), metric.help, std::move(samples)}));
+  }
+  return families.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::vector<std::string> HostTable::overflowed_metrics() const {
+  std::vector<std::string> names;
+  for (std::uint32_t number = 0; number < metrics_->count(); ++number) {
+    if (metrics_->has_overflowed(number)) names.push_back(metrics_->definition(number).name);
+  }
+  return names;
 }
 
 }  // namespace shoal::modules

@@ -40,7 +40,8 @@ def main(language, *paths):
     assert followed, "no page has an example"
     has_database = any("import asyncpg" in step.commands for step in followed)
     if language == "Python":
-        programs.insert(0, environment.activate(*recipes.PACKAGES if has_database else ()))
+        packages = recipes.PACKAGES if has_database else ("prometheus_client==0.27.0",)
+        programs.insert(0, environment.activate(*packages))
     os.environ["PATH"] = os.pathsep.join([*(str(one.parent) for one in programs), os.environ["PATH"]])
     setup = in_language(SETUP.read_text(encoding="utf-8"), language)
     database = Postgres() if has_database else contextlib.nullcontext()

@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <new>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/json_cursor.hpp"
 #include "shoal/errors.hpp"
+#include "shoal/metrics.hpp"
 
 namespace shoal {
 
@@ -27,36 +29,6 @@ enum class LogLevel : shoal_log_level {
   info = SHOAL_LOG_INFO,
   warning = SHOAL_LOG_WARNING,
   error = SHOAL_LOG_ERROR,
-};
-
-// A metric that only increases. It can be copied, and is valid while the module is loaded. [any-thread]
-class Counter {
- public:
-  Counter() = default;
-  void add(std::int64_t increment = 1) const {
-    if (host_ != nullptr) host_->update_metric(host_->state, number_, increment);
-  }
-
- private:
-  friend class Host;
-  Counter(const shoal_host* host, std::uint32_t number) : host_(host), number_(number) {}
-  const shoal_host* host_ = nullptr;
-  std::uint32_t number_ = 0;
-};
-
-// A metric that can rise and fall. It can be copied, and is valid while the module is loaded. [any-thread]
-class Gauge {
- public:
-  Gauge() = default;
-  void set(std::int64_t value) const {
-    if (host_ != nullptr) host_->update_metric(host_->state, number_, value);
-  }
-
- private:
-  friend class Host;
-  Gauge(const shoal_host* host, std::uint32_t number) : host_(host), number_(number) {}
-  const shoal_host* host_ = nullptr;
-  std::uint32_t number_ = 0;
 };
 
 // The host that loaded this module. Valid while the module is loaded.
@@ -75,10 +47,32 @@ class Host {
   // Registers a metric. The name must match `[a-z][a-z0-9_]{0,63}`, and a module can have up to 64 metrics.
   // Allowed only in `configure` and in the constructor of the shared object. Throws EffectError. [control]
   Counter counter(std::string_view name, std::string_view help) const {
-    return Counter(abi_, metric(SHOAL_METRIC_COUNTER, name, help));
+    return Counter(metric(SHOAL_METRIC_COUNTER, name, help, {}, {}));
   }
   Gauge gauge(std::string_view name, std::string_view help) const {
-    return Gauge(abi_, metric(SHOAL_METRIC_GAUGE, name, help));
+    return Gauge(metric(SHOAL_METRIC_GAUGE, name, help, {}, {}));
+  }
+  // `bounds` are the inclusive upper bounds of 1 to 64 buckets, in ascending order. +Inf is implied.
+  Histogram histogram(std::string_view name, std::string_view help, const std::vector<double>& bounds) const {
+    return Histogram(metric(SHOAL_METRIC_HISTOGRAM, name, help, {}, bounds));
+  }
+
+  // The same with up to 8 labels, such as {"country", "outcome"}, which are named like metrics.
+  template <std::size_t count>
+  Labelled<Counter, count> counter(std::string_view name, std::string_view help,
+                                   const std::string_view (&labels)[count]) const {
+    return Labelled<Counter, count>(metric(SHOAL_METRIC_COUNTER, name, help, labels, {}));
+  }
+  template <std::size_t count>
+  Labelled<Gauge, count> gauge(std::string_view name, std::string_view help,
+                               const std::string_view (&labels)[count]) const {
+    return Labelled<Gauge, count>(metric(SHOAL_METRIC_GAUGE, name, help, labels, {}));
+  }
+  template <std::size_t count>
+  Labelled<Histogram, count> histogram(std::string_view name, std::string_view help,
+                                       const std::vector<double>& bounds,
+                                       const std::string_view (&labels)[count]) const {
+    return Labelled<Histogram, count>(metric(SHOAL_METRIC_HISTOGRAM, name, help, labels, bounds));
   }
 
   // Call this in the constructor of the shared object, or in `configure`, if the module needs time to get
@@ -113,14 +107,24 @@ class Host {
   const shoal_allocator& allocator() const { return abi_->allocator; }
 
  private:
-  std::uint32_t metric(shoal_metric_kind kind, std::string_view name, std::string_view help) const {
-    std::uint32_t number = 0;
+  detail::MetricHandle metric(shoal_metric_kind kind, std::string_view name, std::string_view help,
+                              std::span<const std::string_view> labels,
+                              std::span<const double> bounds) const {
+    std::vector<shoal_bytes> names;
+    for (const std::string_view label : labels) names.push_back(detail::to_abi(label));
+    detail::MetricHandle handle{abi_};
     const shoal_status status =
-        abi_->register_metric(abi_->state, kind, detail::to_abi(name), detail::to_abi(help), &number);
-    if (status != SHOAL_STATUS_OK) {
-      throw EffectError(static_cast<Status>(status), "metric '" + std::string(name) + "'");
-    }
-    return number;
+        abi_->register_family(abi_->state, kind, detail::to_abi(name), detail::to_abi(help), names.data(),
+                              names.size(), bounds.data(), bounds.size(), &handle.number);
+    if (status == SHOAL_STATUS_OK) return handle;
+    const char* rules =
+        status == SHOAL_STATUS_INVALID_ARGUMENT
+            ? " (names must be distinct and match [a-z][a-z0-9_]*, the labels le and overflow "
+              "are reserved, and bounds must be finite and ascending)"
+        : status == SHOAL_STATUS_TOO_LARGE
+            ? " (a module can have 64 metrics, each with 8 labels and 64 bounds)"
+            : "";
+    throw EffectError(static_cast<Status>(status), "metric '" + std::string(name) + "'" + rules);
   }
 
   const shoal_host* abi_;

@@ -13,6 +13,25 @@ TEST_F(Context, KnowsItsEntity) {
   EXPECT_EQ(kit_.ask("N1", "do", text("say who", "")).reply->body, R"({"text":"N1"})");
 }
 
+TEST(FakeHost, ShowsHistogramsLabelsAndTheOverflow) {
+  shoal::testkit::FakeHost fake;
+  const shoal::Host host(fake.abi());
+  const auto calls = host.counter("calls_total", "", {"caller"});
+  const shoal::Histogram sizes = host.histogram("sizes", "", {1, 10});
+  for (const double size : {1.0, 5.0, 50.0}) sizes.observe(size);
+  EXPECT_EQ(fake.histogram("sizes").count, 3);
+  EXPECT_EQ(fake.histogram("sizes").sum, 56);
+  EXPECT_EQ(fake.histogram("sizes").buckets, (std::vector<std::int64_t>{1, 2}));
+  EXPECT_EQ(fake.metric("calls_total", {"7"}), 0);
+  EXPECT_THROW(fake.metric("calls_total"), shoal::testkit::Misuse);
+  EXPECT_THROW(fake.metric("sizes"), shoal::testkit::Misuse);
+  EXPECT_THROW(fake.histogram("calls_total", {"7"}), shoal::testkit::Misuse);
+  for (int caller = 0; caller < 2'003; ++caller) calls.with(std::to_string(caller)).add(2);
+  EXPECT_EQ(fake.metric("calls_total", {"7"}), 2);
+  EXPECT_EQ(fake.metric("calls_total"), 6);
+  shoal::Labelled<shoal::Counter>().with("ignored").add();
+}
+
 TEST_F(Context, SeesItsRecordSettingsSharedStateAndTrace) {
   const Turn turn =
       kit_.record("do", {.key = "one",

@@ -22,7 +22,7 @@ typedef uint32_t shoal_log_level;
 enum { SHOAL_LOG_DEBUG = 1, SHOAL_LOG_INFO = 2, SHOAL_LOG_WARNING = 3, SHOAL_LOG_ERROR = 4 };
 
 typedef uint32_t shoal_metric_kind;
-enum { SHOAL_METRIC_COUNTER = 1, SHOAL_METRIC_GAUGE = 2 };
+enum { SHOAL_METRIC_COUNTER = 1, SHOAL_METRIC_GAUGE = 2, SHOAL_METRIC_HISTOGRAM = 3 };
 
 /* The host's services for a loaded module. Valid from `init` until `deinit` returns. */
 typedef struct shoal_host {
@@ -57,6 +57,17 @@ typedef struct shoal_host {
    * beside the registered ones. sdk/ABI.md specifies the JSON. Returns TOO_LARGE beyond 4 MiB.
    * [any-thread] */
   shoal_status (*publish_metrics)(void* state, shoal_bytes json);
+  /* Like `register_metric`, with up to 8 distinct labels, which are named like metrics, but not `le` or
+   * `overflow`. A histogram, and no other kind, has 1 to 64 finite and ascending upper `bounds`. [control] */
+  shoal_status (*register_family)(void* state, shoal_metric_kind kind, shoal_bytes name, shoal_bytes help,
+                                  const shoal_bytes* labels, uint64_t label_count, const double* bounds,
+                                  uint64_t bound_count, uint32_t* metric);
+  /* Returns in `*series` the number with which to update a metric for one value of each of its labels.
+   * sdk/ABI.md has the limits. [any-thread] */
+  shoal_status (*find_series)(void* state, uint32_t metric, const shoal_bytes* values, uint64_t value_count,
+                              uint32_t* series);
+  /* Adds a value to a histogram. Returns INVALID_ARGUMENT unless it is finite. [any-thread] */
+  shoal_status (*observe_metric)(void* state, uint32_t metric, double value);
 } shoal_host;
 
 typedef struct shoal_module {

@@ -3,7 +3,6 @@
 // use for assertions.
 
 #include <cstdint>
-#include <map>
 #include <mutex>
 #include <new>
 #include <optional>
@@ -13,7 +12,7 @@
 
 #include "shoal/abi/module.h"
 #include "shoal/detail/abi_bytes.hpp"
-#include "shoal/detail/names.hpp"
+#include "shoal/detail/metric_table.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/host.hpp"
 #include "shoal/testkit/misuse.hpp"
@@ -23,6 +22,13 @@ namespace shoal::testkit {
 struct LogLine {
   LogLevel level;
   std::string text;
+};
+
+// The values that a histogram has observed.
+struct Observations {
+  std::int64_t count = 0;
+  double sum = 0;
+  std::vector<std::int64_t> buckets{};  // for each bound, the number of values that do not exceed it
 };
 
 // Not movable, because the ABI struct points to it. The ABI functions are thread-safe.
@@ -37,8 +43,7 @@ class FakeHost {
     abi_.log = &log;
     abi_.set_not_ready = &set_not_ready;
     abi_.set_ready = &set_ready;
-    abi_.register_metric = &register_metric;
-    abi_.update_metric = &update_metric;
+    shoal::detail::MetricTable::bind<&metrics_of>(abi_);
     abi_.publish_metrics = [](void*, shoal_bytes) -> shoal_status { return SHOAL_STATUS_OK; };
 #ifdef SHOAL_DATA_DIRECTORY  // shoal_add_module() defines it for the tests of a bundle with DATA
     abi_.data_directory = SHOAL_DATA_DIRECTORY;
@@ -54,13 +59,19 @@ class FakeHost {
     return lines_;
   }
 
-  // Throws Misuse if the module has not registered the metric.
-  std::int64_t metric(std::string_view name) const {
-    const std::scoped_lock lock(mutex_);
-    for (const Metric& metric : metrics_) {
-      if (metric.name == name) return metric.value;
-    }
-    throw Misuse("the module has registered no metric '" + std::string(name) + "'");
+  // The value of a counter or gauge, which is 0 for label values that have not been used. Without values, it
+  // is that of the overflow, if there is one. Throws Misuse if the module has not registered such a metric.
+  std::int64_t metric(std::string_view name, const std::vector<std::string>& labels = {}) const {
+    const auto reading = read(name, labels);
+    if (reading.values.size() > 1)
+      throw Misuse("read the histogram '" + std::string(name) + "' with histogram()");
+    return reading.values.back();
+  }
+  // The same for a histogram.
+  Observations histogram(std::string_view name, const std::vector<std::string>& labels = {}) const {
+    const auto reading = read(name, labels);
+    if (reading.values.size() == 1) throw Misuse("the metric '" + std::string(name) + "' is not a histogram");
+    return {reading.values.back(), reading.sum, {reading.values.begin(), reading.values.end() - 1}};
   }
 
   // Why the module is not ready, or nullopt if it is. Unlike a host, the testkit runs turns in either case.
@@ -76,19 +87,28 @@ class FakeHost {
   }
 
   // Ends the setup phase, after which no more metrics can be registered.
-  void end_setup() { setting_up_ = false; }
+  void end_setup() { metrics_.close_registration(); }
 
  private:
-  static constexpr std::size_t metrics_max = 64;
   static constexpr std::size_t log_bytes_max = 4096;
 
-  struct Metric {
-    std::string name;
-    shoal_metric_kind kind;
-    std::int64_t value;
-  };
-
   static FakeHost& of(void* state) { return *static_cast<FakeHost*>(state); }
+  static shoal::detail::MetricTable& metrics_of(void* state) { return of(state).metrics_; }
+
+  shoal::detail::MetricTable::Reading read(std::string_view name,
+                                           const std::vector<std::string>& labels) const {
+    for (std::uint32_t number = 0; number < metrics_.count(); ++number) {
+      const auto& metric = metrics_.definition(number);
+      if (metric.name != name) continue;
+      if (labels.size() != metric.labels.size() && !(labels.empty() && metrics_.has_overflowed(number)))
+        throw Misuse("pass one value for each label of the metric '" + metric.name + "'");
+      for (const auto& reading : metrics_.read(number)) {
+        if (reading.labels == labels) return reading;
+      }
+      return {labels, std::vector<std::int64_t>(metric.bounds.size() + 1)};
+    }
+    throw Misuse("the module has registered no metric '" + std::string(name) + "'");
+  }
 
   static void* allocate(void* state, std::uint64_t size, std::uint64_t alignment) {
     void* memory = ::operator new(size, std::align_val_t{alignment}, std::nothrow);
@@ -113,7 +133,7 @@ class FakeHost {
   static void set_not_ready(void* state, shoal_bytes reason) {
     FakeHost& host = of(state);
     const std::scoped_lock lock(host.mutex_);
-    if (host.setting_up_ || host.not_ready_reason_) host.not_ready_reason_ = detail::to_view(reason);
+    if (host.metrics_.is_open() || host.not_ready_reason_) host.not_ready_reason_ = detail::to_view(reason);
   }
 
   static void set_ready(void* state) {
@@ -121,41 +141,12 @@ class FakeHost {
     of(state).not_ready_reason_.reset();
   }
 
-  static shoal_status register_metric(void* state, shoal_metric_kind kind, shoal_bytes name, shoal_bytes,
-                                      std::uint32_t* number) {
-    FakeHost& host = of(state);
-    const std::scoped_lock lock(host.mutex_);
-    if (!host.setting_up_) return SHOAL_STATUS_WRONG_PHASE;
-    const std::string_view text = detail::to_view(name);
-    if (!shoal::detail::is_metric_name(text)) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (kind != SHOAL_METRIC_COUNTER && kind != SHOAL_METRIC_GAUGE) return SHOAL_STATUS_INVALID_ARGUMENT;
-    for (std::size_t i = 0; i < host.metrics_.size(); ++i) {
-      if (host.metrics_[i].name != text) continue;
-      *number = static_cast<std::uint32_t>(i);
-      return host.metrics_[i].kind == kind ? SHOAL_STATUS_OK : SHOAL_STATUS_INVALID_ARGUMENT;
-    }
-    if (host.metrics_.size() == metrics_max) return SHOAL_STATUS_TOO_LARGE;
-    *number = static_cast<std::uint32_t>(host.metrics_.size());
-    host.metrics_.push_back({std::string(text), kind, 0});
-    return SHOAL_STATUS_OK;
-  }
-
-  static shoal_status update_metric(void* state, std::uint32_t number, std::int64_t value) {
-    FakeHost& host = of(state);
-    const std::scoped_lock lock(host.mutex_);
-    if (number >= host.metrics_.size()) return SHOAL_STATUS_INVALID_ARGUMENT;
-    Metric& metric = host.metrics_[number];
-    metric.value = metric.kind == SHOAL_METRIC_COUNTER ? metric.value + value : value;
-    return SHOAL_STATUS_OK;
-  }
-
   shoal_host abi_{};
   mutable std::mutex mutex_;
   std::vector<LogLine> lines_;
   std::optional<std::string> not_ready_reason_;
-  std::vector<Metric> metrics_;
+  shoal::detail::MetricTable metrics_;
   std::uint64_t allocated_bytes_ = 0;
-  bool setting_up_ = true;
 };
 
 }  // namespace shoal::testkit

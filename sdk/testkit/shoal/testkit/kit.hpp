@@ -17,6 +17,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "shoal/abi/entity.h"
@@ -116,6 +117,21 @@ class Kit {
   Turn ask(std::string_view id, std::string_view message, Body body = {},
            std::optional<Timestamp> event_time = {}, std::optional<std::string> request_id = {});
 
+  // The typed forms, in which `To` is as for Context::tell. They throw Misuse unless it is this kit's type.
+  template <class To, class Sent>
+  Turn tell(std::string_view id, const Sent& message) {
+    return tell(id, detail::Route<To, Sent>::name, encoded<To>(message));
+  }
+  template <class To, class Sent>
+  Asked<Turn, To, Sent> ask(std::string_view id, const Sent& message) {
+    return {ask(id, detail::Route<To, Sent>::name, encoded<To>(message))};
+  }
+
+  // Alone, each of the three calls above gives a batch handler a batch of one. Those that `deliver_inputs`
+  // makes, all with one message, form one batch instead, and return a turn with `waits` set. The result has
+  // their real turns, in order. If the batch fails, those are the turns of the inputs when they run alone.
+  std::vector<Turn> batch(const std::function<void()>& deliver_inputs);
+
   // The reply to an earlier Kit::ask, even if a later turn sent it; std::nullopt while it is pending.
   std::optional<ReplyData> reply_to(const Turn& ask) const;
 
@@ -188,7 +204,13 @@ class Kit {
   Replicas& replicas() { return shared_->replicas; }
 
   std::vector<LogLine> log() const { return shared_->host.lines(); }
-  std::int64_t metric(std::string_view name) const { return shared_->host.metric(name); }
+  // See FakeHost::metric and FakeHost::histogram.
+  std::int64_t metric(std::string_view name, const std::vector<std::string>& labels = {}) const {
+    return shared_->host.metric(name, labels);
+  }
+  Observations histogram(std::string_view name, const std::vector<std::string>& labels = {}) const {
+    return shared_->host.histogram(name, labels);
+  }
   // See FakeHost::not_ready_reason.
   std::optional<std::string> not_ready_reason() const { return shared_->host.not_ready_reason(); }
 
@@ -248,7 +270,16 @@ class Kit {
   // Calls one of the type's ABI functions.
   using Call = std::function<shoal_status(void* slot, TurnRecorder& recorder)>;
 
+  using BatchInputs = std::vector<std::pair<std::string, Delivery>>;  // with the ids of their entities
+
   Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const KitOptions& options);
+
+  template <class To, class Sent>
+  std::string encoded(const Sent& message) const {
+    using Route = detail::Route<To, Sent>;
+    require(Route::type == type_->name, "this kit does not run type " + std::string(Route::type));
+    return encode(*Route::codec, message);
+  }
 
   std::uint32_t message_index(std::string_view message) const;
   std::uint64_t next_random();
@@ -263,6 +294,12 @@ class Kit {
   Turn receive(const std::string& id, const Delivery& delivery);
   Turn address(const RecordInput& input, std::uint32_t index) const;
   std::optional<Turn> refusal_of(const std::string& id, const Delivery& delivery);
+  std::uint32_t batch_size_max(const Delivery& delivery) const {
+    return type_->batch_limits == nullptr ? 0 : type_->batch_limits[delivery.message_index].size_max;
+  }
+  Turn gather(const std::string& id, const Delivery& delivery);
+  std::vector<Turn> run_batch(const BatchInputs& inputs);
+  TurnRecorder& begin(Incarnation* entity, TurnStart start, const Delivery* delivery);
   Turn run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery);
   std::optional<Turn> activate(const std::string& id, const Delivery* delivery);
   std::optional<Turn> construct(const std::string& id, const Delivery* delivery);
@@ -312,6 +349,7 @@ class Kit {
   std::uint64_t random_state_;
   std::int64_t next_offset_ = 0;
   std::map<std::uint64_t, OpenAsk> asking_;  // by ask number
+  std::optional<BatchInputs> gathered_;  // set during `batch`
   std::map<std::string, AskQueue> ask_queues_;
   std::map<std::string, std::vector<Attempt>> retries_;  // a turn that threw Retry, and those behind it
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
@@ -340,6 +378,7 @@ class Kit {
 #endif
 
 #ifdef SHOAL_DETAIL_KIT
+#include "shoal/testkit/kit_batches.hpp"
 #include "shoal/testkit/kit_clock.hpp"
 #include "shoal/testkit/kit_state.hpp"
 #include "shoal/testkit/kit_turns.hpp"

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cmath>
 #include <cstdint>
 #include <stdexcept>
 #include <thread>
@@ -13,6 +14,7 @@
 
 #include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
+#include "shoal/host.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 
 namespace shoal::modules {
@@ -157,11 +159,74 @@ TEST_F(HostTableTest, RefusesBadMetrics) {
   EXPECT_EQ(add_metric("a", 3, metric_), SHOAL_STATUS_INVALID_ARGUMENT);
   EXPECT_EQ(host_.register_metric(host_.state, SHOAL_METRIC_COUNTER, to_bytes("a"), null_bytes, nullptr),
             SHOAL_STATUS_INVALID_ARGUMENT);
-  for (std::uint32_t index = 0; index < HostTable::metrics_max; ++index) {
+  for (std::uint32_t index = 0; index < 64; ++index) {
     ASSERT_EQ(add_metric("m" + std::to_string(index), SHOAL_METRIC_COUNTER, metric_), SHOAL_STATUS_OK);
   }
   EXPECT_EQ(add_metric("one_more", SHOAL_METRIC_COUNTER, metric_), SHOAL_STATUS_TOO_LARGE);
   EXPECT_EQ(add_metric("m3", SHOAL_METRIC_COUNTER, metric_), SHOAL_STATUS_OK);
+}
+
+TEST_F(HostTableTest, PublishesHistogramsAndLabels) {
+  const shoal::Host host(&host_);
+  const auto waits = host.histogram("waits", "Waits.", {0.5, 2}, {"queue"});
+  for (const double value : {0.5, 1.0, 7.0, std::nan(""), HUGE_VAL}) waits.with("a\"").observe(value);
+  const auto depth = host.gauge("depth", "Depth.", {"x", "y"});
+  depth.with("", std::string("\xff\xfez")).set(-3);
+  depth.with(std::string(200, 'v'), "é").set(4);
+  host.counter("plain", "Plain.").add();
+  EXPECT_EQ(table_.metric_families(),
+            R"([["waits","histogram","Waits.",[["_bucket",{"le":"0.5","queue":"a\""},"1"],)"
+            R"(["_bucket",{"le":"2","queue":"a\""},"2"],["_bucket",{"le":"+Inf","queue":"a\""},"3"],)"
+            R"(["_sum",{"queue":"a\""},"8.5"],["_count",{"queue":"a\""},"3"]]],)"
+            R"(["depth","gauge","Depth.",[["",{"x":")" +
+                std::string(128, 'v') + R"(","y":"é"},"4"],["",{"x":"","y":"??z"},"-3"]]]])");
+  ASSERT_EQ(table_.metrics().size(), 1U);
+}
+
+TEST_F(HostTableTest, ThreadsThatExceedTheSeriesOfAMetricLoseNoUpdate) {
+  const shoal::Host host(&host_);
+  const auto calls = host.counter("calls", "", {"id"});
+  const auto sizes = host.histogram("sizes", "", {1}, {"id"});
+  host.counter("modest", "", {"id"}).with("1").add();
+  std::vector<std::jthread> threads;
+  for (int thread = 0; thread < 4; ++thread) {
+    threads.emplace_back([&] {
+      for (int id = 0; id < 2'100; ++id) {
+        calls.with(std::to_string(id)).add();
+        sizes.with(std::to_string(id)).observe(2);
+      }
+      table_.metric_families();
+    });
+  }
+  threads.clear();
+  const std::string families = table_.metric_families();
+  for (const char* sample : {R"(["",{"id":"1999"},"4"])", R"(["",{"overflow":"true"},"400"])",
+                             R"(["_sum",{"id":"499"},"8"])", R"(["_sum",{"overflow":"true"},"12800"])"})
+    EXPECT_NE(families.find(sample), std::string::npos) << sample;
+  EXPECT_THAT(table_.overflowed_metrics(), ElementsAre("calls", "sizes"));
+}
+
+TEST_F(HostTableTest, RefusesBadLabelsBoundsAndNumbers) {
+  const shoal::Host host(&host_);
+  for (const auto& bounds : std::vector<std::vector<double>>{
+           {}, {2, 1}, {1, 1}, {1, HUGE_VAL}, {std::nan("")}, std::vector<double>(65)})
+    EXPECT_THROW(host.histogram("a", "", bounds), EffectError);
+  for (const char* label : {"le", "overflow", "Upper", "", "twice"})
+    EXPECT_THROW(host.counter("a", "", {"twice", label}), EffectError) << label;
+  EXPECT_THROW(host.counter("a", "", {"a", "b", "c", "d", "e", "f", "g", "h", "i"}), EffectError);
+  host.histogram("a", "", {1}, {"x"});
+  host.histogram("a", "", {1}, {"x"});
+  EXPECT_THROW(host.histogram("a", "", {2}, {"x"}), EffectError);
+  EXPECT_THROW(host.histogram("a", "", {1}, {"y"}), EffectError);
+  EXPECT_THROW(host.counter("a_count", ""), EffectError);
+  host.gauge("b_sum", "");
+  EXPECT_THROW(host.histogram("b", "", {1}), EffectError);
+  EXPECT_EQ(update(0, 1), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(update(1 + 64, 1), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(host_.observe_metric(host_.state, 1, 1), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(host_.observe_metric(host_.state, 64 * 501, 1), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(host_.find_series(host_.state, 0, nullptr, 0, &metric_), SHOAL_STATUS_INVALID_ARGUMENT);
+  EXPECT_EQ(host_.find_series(host_.state, 2, nullptr, 0, &metric_), SHOAL_STATUS_INVALID_ARGUMENT);
 }
 
 TEST_F(HostTableTest, RegistrationEndsWithLoading) {
