@@ -29,6 +29,7 @@ namespace shoal::sharding {
 struct WhatIf {
   std::uint32_t joining = 0;  // how many hosts join, each modelled on the youngest candidate
   std::vector<Uid> leaving{};
+  bool lifts_cooldowns = false;  // as applying a plan does: see Candidates::cooldown_key
 };
 
 class Candidates {
@@ -52,6 +53,9 @@ class Candidates {
   std::string name_of(Uid member) const;
   // A hash that changes whenever the candidates change. It is never 0.
   std::uint64_t digest() const { return digest_; }
+  // A cooldown after a rebalance lasts only while this stays the same. It changes with the candidates, and
+  // whenever an operator chooses the type's strategy or applies a plan. It is never 0.
+  std::uint64_t cooldown_key() const { return digest_ + 2 * known_.table.policy(type_).set_at_ms; }
 
   // Whether this member, any candidate, or every candidate is eligible for a shard whose log has
   // `state_version`.

@@ -101,7 +101,7 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.hold = Hold::unassigned;
   } else if (stays && there != nullptr && there->stall != Stall::none) {
     found.hold = Hold::stalled;
-  } else if (is_cooling_down) {
+  } else if (is_cooling_down && !what_if.lifts_cooldowns) {
     found.hold = Hold::cooling_down;
   } else if (!candidates_.all_may_have(found.state_version)) {
     found.hold = Hold::restricted;

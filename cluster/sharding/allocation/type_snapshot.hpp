@@ -31,11 +31,10 @@ enum class Hold : std::uint8_t {
 };
 
 // Whether the shard is in its cooldown: the time after a move (`cooldown_ms`) in which it is not moved again.
-// The cooldown after a rebalance ends early if the set of candidates changes, but that after a manual move
-// does not.
+// The cooldown after a rebalance can end early, but that after a manual move cannot.
 inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now now) {
   return now.wall_ms < home.cooldown_until_ms &&
-         (home.cooldown_members == 0 || home.cooldown_members == candidates.digest());
+         (home.cooldown_members == 0 || home.cooldown_members == candidates.cooldown_key());
 }
 
 class TypeSnapshot {

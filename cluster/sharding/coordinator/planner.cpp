@@ -304,7 +304,7 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
     if (cause != Cause::stalled) return;
     // The shard stays there for long enough to show whether it stalls again.
     home.cooldown_until_ms = cooldown_end_ms();
-    home.cooldown_members = snapshot.candidates().digest();
+    home.cooldown_members = snapshot.candidates().cooldown_key();
     return;
   }
   if (snapshot.candidates().any_may_have(found.state_version)) return;
@@ -317,11 +317,11 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
 }
 
 // The cooldown after a manual move applies even if the members change. That after a rebalance applies to the
-// members for which the move was planned, which may have changed during its warm-up.
+// members and the strategy of its plan, which may have changed during its warm-up.
 void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                    const DesiredMove& desired, Home& home) {
   const bool continues = home.warm_up.member == desired.member && home.cooldown_members != 0;
-  const std::uint64_t members = continues ? home.cooldown_members : snapshot.candidates().digest();
+  const std::uint64_t members = continues ? home.cooldown_members : snapshot.candidates().cooldown_key();
   if (desired.member != home.owner.member) {
     const bool is_planned = snapshot.shards()[shard].cause.value_or(Cause::leaving) == Cause::leaving;
     if (is_planned &&

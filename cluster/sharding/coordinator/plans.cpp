@@ -86,7 +86,7 @@ Result<WhatIf> Plans::what_if_of(const PlanRequest& request) const {
     return error(ErrorCode::invalid_argument, "a plan can simulate at most {} joining hosts: specify fewer",
                  joining_max);
   }
-  WhatIf what_if{request.joining};
+  WhatIf what_if{.joining = request.joining, .lifts_cooldowns = true};
   for (const std::string& host : request.leaving) {
     SHOAL_TRY(member, known_.find_host(host));
     what_if.leaving.push_back(member);
@@ -143,7 +143,6 @@ void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
         {Hold::unassigned, "waiting for the consumer group"},
         {Hold::moving, "moving, or not open yet"},
         {Hold::stalled, "stalled"},
-        {Hold::cooling_down, "in cooldown after a rebalance"},
         {Hold::restricted, "in a state version that not all hosts can read"}}) {
     const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);
     if (count == 0) continue;

@@ -8,7 +8,7 @@ namespace shoal::sharding {
 void TypeAdmission::begin(std::int64_t now_ms) {
   now_ms_ = now_ms;
   wakeup_ms_ = never_ms;
-  std::erase_if(due_ms_, [this](const auto& each) { return known_.table.find(each.first) == nullptr; });
+  std::erase_if(since_ms_, [this](const auto& each) { return known_.table.find(each.first) == nullptr; });
 }
 
 // Each member resolves shard counts itself, so the specs of a new type may differ. The oldest member's wins.
@@ -48,6 +48,29 @@ bool TypeAdmission::is_abandoned(TypeNumber number) const {
   return !is_retained;
 }
 
+// A member that has settled a revision may not offer its types yet, because it learns of the module's
+// deployment separately. It may also lack the module for good, so it gets only the short timeout.
+std::int64_t TypeAdmission::timeout_ms(const TypeSnapshot& snapshot) const {
+  const Candidates& candidates = snapshot.candidates();
+  const auto is_new = [](const Home& home) { return home.owner.decision == Decision{}; };
+  const bool is_short = candidates.members().size() < known_.config.members_min &&
+                        std::ranges::all_of(snapshot.type().homes, is_new);
+  const std::string& role = known_.report_of(candidates.members().front().uid)->find(snapshot.number())->role;
+  std::int64_t timeout = 0;
+  for (const Uid member : known_.member_list.heirs()) {
+    const bool is_late = known_.reports.contains(member) && !known_.is_up_to_date(member);
+    if (is_late) timeout = first_placement_timeout_ms;
+    if (!is_short || candidates.index_of(member) != no_member ||
+        (!role.empty() && !known_.member_list.find(member)->profile->has_role(role)))
+      continue;
+    if (!known_.is_up_to_date(member)) return members_min_timeout_ms;
+    const Offer* offer = known_.report_of(member)->find(snapshot.number());
+    if (offer != nullptr && offer->is_preparing) return members_min_timeout_ms;
+    timeout = first_placement_timeout_ms;
+  }
+  return timeout;
+}
+
 // After a restart of all hosts, the table names only members that are gone.
 bool TypeAdmission::awaits_members(const TypeSnapshot& snapshot) {
   const MemberList& member_list = known_.member_list;
@@ -56,15 +79,12 @@ bool TypeAdmission::awaits_members(const TypeSnapshot& snapshot) {
   };
   const auto is_used = [&](const Home& home) { return may_run(home.owner) || may_run(home.former); };
   if (snapshot.candidates().members().empty() || std::ranges::any_of(snapshot.type().homes, is_used)) {
-    due_ms_.erase(snapshot.number());
+    since_ms_.erase(snapshot.number());
     return false;
   }
   const std::int64_t due_ms =
-      due_ms_.try_emplace(snapshot.number(), now_ms_ + first_placement_timeout_ms).first->second;
-  const auto is_late = [this](Uid member) {
-    return known_.reports.contains(member) && !known_.is_up_to_date(member);
-  };
-  if (now_ms_ >= due_ms || std::ranges::none_of(member_list.heirs(), is_late)) return false;
+      since_ms_.try_emplace(snapshot.number(), now_ms_).first->second + timeout_ms(snapshot);
+  if (now_ms_ >= due_ms) return false;
   wakeup_ms_ = std::min(wakeup_ms_, due_ms);
   return true;
 }

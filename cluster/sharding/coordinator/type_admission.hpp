@@ -21,15 +21,17 @@ class TypeAdmission {
   // Whether the type has to be removed from the table.
   bool is_abandoned(TypeNumber number) const;
   // Whether the type runs nowhere, and waits for members that may be about to offer it. Otherwise the fastest
-  // member would get all its shards. The wait ends after `first_placement_timeout_ms`.
+  // member would get all its shards. The wait ends after a timeout.
   bool awaits_members(const TypeSnapshot& snapshot);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
  private:
+  std::int64_t timeout_ms(const TypeSnapshot& snapshot) const;
+
   const CoordinatorState& known_;
   std::int64_t now_ms_ = 0;
   std::int64_t wakeup_ms_ = never_ms;
-  std::map<TypeNumber, std::int64_t> due_ms_;  // of the types that run nowhere, but could
+  std::map<TypeNumber, std::int64_t> since_ms_;  // of the types that run nowhere, but could
 };
 
 }  // namespace shoal::sharding

@@ -16,6 +16,8 @@ inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max(
 inline constexpr std::int64_t planned_shards_timeout_ms = 60'000;
 // The longest time that the first placement of a type waits for members that are still opening their types.
 inline constexpr std::int64_t first_placement_timeout_ms = 5'000;
+// The same if the type has never run, and has fewer candidates than `members_min`.
+inline constexpr std::int64_t members_min_timeout_ms = 30'000;
 
 struct Now {
   std::int64_t ms = 0;        // the time on a steady clock

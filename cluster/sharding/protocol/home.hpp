@@ -140,7 +140,7 @@ struct Home {
   std::string text;                     // tells people why the shard is there, or what it waits for
   std::string handover;                 // the encoded Kafka offsets at which the former owner stopped
   std::uint64_t cooldown_until_ms = 0;  // the shard is not rebalanced before this Unix time
-  // The Candidates::digest for which the cooldown applies. With 0, it applies to any set of members.
+  // The Candidates::cooldown_key for which the cooldown applies. With 0, it always applies.
   std::uint64_t cooldown_members = 0;
   WarmUp warm_up{};
   // The members that permanently read ahead in the shard's log. While a standby is being replaced, there is

@@ -189,6 +189,16 @@ std::string MoveOracle::judge_colocated(const Change& change) const {
 }
 
 void MoveOracle::on_committed(const Change& change, const Moment& decided) {
+  // An operator's choice lifts the cooldowns of the rebalances that were planned before it.
+  for (const auto& [type, policy] : change.update.policies) {
+    if (policy.set_at_ms == change.before.policy(type).set_at_ms) continue;
+    for (auto& [key, planned] : planned_) {
+      const Home* home = change.before.find(key);
+      if (key.type != type) continue;
+      --planned.member_events;  // no later moment has this count
+      if (home == nullptr || home->cooldown_members != 0) cooldowns_.erase(key);
+    }
+  }
   for (const auto& [key, home] : change.update.homes) {
     const Home* before = change.before.find(key);
     if (before == nullptr || before->warm_up.member != home.destination()) planned_[key] = decided;

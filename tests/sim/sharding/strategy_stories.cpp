@@ -171,6 +171,22 @@ Outcome pins_and_cooldowns_outlive_the_coordinator(std::uint64_t seed, ShardingB
   return stage.cluster.outcome();
 }
 
+// The second switch comes well within the cooldowns that the first has started.
+Outcome a_switch_lifts_cooldowns(std::uint64_t seed, ShardingBug bug) {
+  Stage stage(journal_by(seed), seed, bug);
+  stage.use("hashed");
+  stage.cluster.expect_planned(20'000, "at first");
+  if (seed % 4 == 1) stage.depose_coordinator();
+  const auto plan = stage.grant<sharding::Plan>(
+      sharding::PlanRequest{"leader", sharding::PlanRequest::Mode::use, "least-shards"});
+  stage.world.run_for(3'000);
+  stage.use("hashed");
+  stage.hosts.expect(std::ranges::none_of(plan.view.shards, &AllocationView::Shard::is_fixed),
+                     "no shard is fixed");
+  stage.cluster.expect_planned(5'000, "before any cooldown has ended");
+  return stage.end();
+}
+
 // The pin is the one that it knows, so it has nothing to write.
 Outcome a_deposed_coordinator_acknowledges_nothing(std::uint64_t seed, ShardingBug bug) {
   Stage stage(Journal::shared, seed, bug);
@@ -345,6 +361,7 @@ const std::vector<ShardingScenario>& strategy_stories() {
        a_failed_strategy_moves_nothing_and_is_asked_less_often},
       {"a_strategy_is_killed_and_asked_again", a_strategy_is_killed_and_asked_again},
       {"pins_and_cooldowns_outlive_the_coordinator", pins_and_cooldowns_outlive_the_coordinator},
+      {"a_switch_lifts_cooldowns", a_switch_lifts_cooldowns},
       {"a_deposed_coordinator_acknowledges_nothing", a_deposed_coordinator_acknowledges_nothing},
       {"pause_and_cooldown_end_though_the_clock_is_set_back",
        pause_and_cooldown_end_though_the_clock_is_set_back},

@@ -291,6 +291,27 @@ TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndCooldownsAndName
   EXPECT_THAT(listed_cars().lacking, ElementsAre("host-2"));
 }
 
+TEST_F(AdminRequestsTest, AnOperatorsSwitchOrPlanLiftsTheCooldownsOfRebalancesAndStartsNewOnes) {
+  std::uint32_t favourite = 0;
+  strategy_ = [&](const AllocationView& view) {
+    AllocationAnswer answer;
+    for (const auto& shard : view.shards) answer.homes.push_back(shard.is_fixed ? shard.home : favourite);
+    return answer;
+  };
+  use("cars", "first");
+  ASSERT_EQ(homes_of(cars), "111111");
+  favourite = 1;
+  run(120'000);
+  EXPECT_EQ(homes_of(cars), "221111");  // only the first two were not cooling down
+  EXPECT_EQ(apply(ApplyRequest{get<Plan>(PlanRequest{"cars"}).number}).moves.size(), 4U);
+  EXPECT_EQ(homes_of(cars), "222222");
+  favourite = 2;
+  run(120'000);
+  EXPECT_EQ(homes_of(cars), "222222");
+  EXPECT_EQ(use("cars", "with:drivers").moves.size(), 4U);
+  EXPECT_EQ(homes_of(cars), homes_of(drivers));
+}
+
 TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsThePausedSources) {
   EXPECT_THAT(get<PausedSources>(SourcesRequest{{"b", "a"}, true}).sources, ElementsAre("a", "b"));
   EXPECT_THAT(get<PausedSources>(SourcesRequest{{"a"}, false}).sources, ElementsAre("b"));

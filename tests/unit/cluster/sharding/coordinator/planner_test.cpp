@@ -241,6 +241,50 @@ TEST_F(PlannerTest, ANewTypeWaitsForTheMembersThatFollowAnOlderRevision) {
   EXPECT_EQ(shards_at(1), 2);
 }
 
+// Members 1 to 3 have settled, as `members_min` demands, but only 1 and 2 offer the type.
+class FirstPlacementTest : public PlannerTest {
+ protected:
+  FirstPlacementTest() {
+    config_.members_min = 3;
+    for (const std::uint64_t uid : {1U, 2U, 3U}) join(uid, cars_spec(6));
+    reports_[Uid{3}].offers.clear();
+    review();
+  }
+  std::int64_t placed_at(std::int64_t now_ms) {
+    now_ms_ = now_ms;
+    review();
+    return shards_at(1) + shards_at(2) + shards_at(3);
+  }
+};
+
+TEST_F(FirstPlacementTest, WaitsUntilTheMinimumOffersTheType) {
+  EXPECT_EQ(placed_at(4'000), 0);
+  join(3, cars_spec(6));
+  EXPECT_EQ(placed_at(4'001), 6);
+  EXPECT_EQ(shards_at(3), 2);
+}
+
+TEST_F(FirstPlacementTest, GivesUpOnAMemberThatLacksTheModule) {
+  EXPECT_EQ(placed_at(first_placement_timeout_ms - 1), 0);
+  EXPECT_EQ(planner_.wakeup_ms(), first_placement_timeout_ms);
+  EXPECT_EQ(placed_at(first_placement_timeout_ms), 6);
+}
+
+TEST_F(FirstPlacementTest, WaitsLongerForAMemberThatIsStillOpeningOrPreparing) {
+  reports_[Uid{3}].settled_revision.reset();
+  EXPECT_EQ(placed_at(10'000), 0);
+  join(3, cars_spec(6));
+  reports_[Uid{3}].settled_revision = 0;
+  reports_[Uid{3}].offers.front().is_preparing = true;
+  EXPECT_EQ(placed_at(members_min_timeout_ms - 1), 0);
+  EXPECT_EQ(placed_at(members_min_timeout_ms), 6);
+}
+
+TEST_F(FirstPlacementTest, DoesNotWaitForAMemberThatLeaves) {
+  set_state(3, cluster::MemberState::leaving);
+  EXPECT_EQ(placed_at(1), 6);
+}
+
 TEST_F(PlannerTest, AReopenThatNobodyCompletesIsOverdueAndATypeThatHasOutgrownTheTableLeavesIt) {
   join(1, cars_spec(4, Durability::none));
   std::vector<Offer>& offers = reports_[Uid{1}].offers;
