@@ -372,6 +372,7 @@ void Applies::take_verdicts(Pending& pending, const std::vector<MemberAnswer>& a
   plan.unchecked_members.clear();
   std::map<std::string, std::vector<std::string>> members_by_problem;
   std::set<std::string> unchecked;
+  std::map<std::string, std::string> shared_groups;
   std::optional<Error> silence;
   for (const auto& [member, bytes] : answers) {
     const Result<Verdict> verdict = bytes ? decode_verdict(bytes.value()) : bytes.error();
@@ -385,6 +386,7 @@ void Applies::take_verdicts(Pending& pending, const std::vector<MemberAnswer>& a
       members_by_problem[problem].push_back(member.name);
     add_verdict(verdict.value(), plan.changes);
     unchecked.insert(verdict.value().unchecked_modules.begin(), verdict.value().unchecked_modules.end());
+    shared_groups.insert(verdict.value().shared_groups.begin(), verdict.value().shared_groups.end());
   }
   std::string refusal;
   for (const auto& [problem, members] : members_by_problem) {
@@ -394,6 +396,8 @@ void Applies::take_verdicts(Pending& pending, const std::vector<MemberAnswer>& a
   if (!refusal.empty()) return std::exchange(pending.done, {})(error(ErrorCode::refused, refusal));
   if (silence) return retry(pending, *silence);
   for (ApplicationChange& change : plan.changes) {
+    if (change.kind == "source" && shared_groups.contains(change.name))
+      warn(shared_groups[change.name], change, pending.outcome);
     if (change.kind != "module" || !unchecked.contains(change.name)) continue;
     warn("its stored data is unchecked, because the file declares no shapes: rebuild it with this SDK",
          change, pending.outcome);

@@ -25,11 +25,14 @@ void fields(Codec& codec, Verdict& verdict) {
   codec.list("losses", verdict.losses, cluster::wire_list_max, fields);
   codec.map("sources", verdict.sources, cluster::wire_list_max, explanation_field);
   // Not tied to a cluster version, because none is active before the first revision. Older readers skip it.
-  if (codec.is_reading() ? codec.has_more()
-                         : !verdict.new_types.empty() || !verdict.unchecked_modules.empty())
+  const bool has_groups = !verdict.shared_groups.empty();
+  const bool has_modules = has_groups || !verdict.unchecked_modules.empty();
+  if (codec.is_reading() ? codec.has_more() : has_modules || !verdict.new_types.empty())
     codec.map("new types", verdict.new_types, cluster::wire_list_max, explanation_field);
-  if (codec.is_reading() ? codec.has_more() : !verdict.unchecked_modules.empty())
+  if (codec.is_reading() ? codec.has_more() : has_modules)
     codec.list("unchecked modules", verdict.unchecked_modules);
+  if (codec.is_reading() ? codec.has_more() : has_groups)
+    codec.map("shared groups", verdict.shared_groups, cluster::wire_list_max, explanation_field);
 }
 
 }  // namespace

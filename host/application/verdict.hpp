@@ -36,6 +36,9 @@ struct Verdict {
   std::map<std::string, std::string> new_types{};
   // The modules whose new files declare no shapes, although stored data has some.
   std::vector<std::string> unchecked_modules{};
+  // For each source, by name: who else uses its consumer group. Only the member that checks the topics sets
+  // this, and that member reads the verdict itself.
+  std::map<std::string, std::string> shared_groups{};
 };
 
 // Keeps the first `problems_max` problems, and truncates each explanation to `explanation_bytes_max`.

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <deque>
 #include <future>
 #include <map>
 #include <optional>
@@ -18,6 +19,7 @@
 #include "host/config/suggestion.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/deployment/typed_messages.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/loading/default_durability.hpp"
 #include "host/loading/module_fit.hpp"
@@ -25,6 +27,7 @@
 #include "host/sources/declared_types.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/misplaced_records.hpp"
+#include "host/sources/shared_group.hpp"
 
 namespace shoal::control {
 
@@ -150,6 +153,7 @@ struct RevisionCheck::Work {
   Result<void> check_topics();
   void check_sinks();
   void check_declared_sinks();
+  void check_typed_messages();
   void check_formats();
   void check_stored_data(const Module& module);
 
@@ -159,6 +163,7 @@ struct RevisionCheck::Work {
   application::RunningTypes types;
   deployment::ShapeCatalog shapes;
   Done done;
+  std::vector<config::Source> running_sources{};
   config::Config config{};
   std::vector<Module> modules{};
   modules::Formats loaded_formats{};  // of the modules that need no trial
@@ -245,6 +250,11 @@ Result<void> RevisionCheck::Work::check_topics() {
     if (!differs(current, revision().document, Document::Kind::source, source.name)) continue;
     SHOAL_TRYV(connect());
     SHOAL_TRYV(check_source_topics(*client, source));
+    const bool lacks_log = settings_of(config, source.type).durability != config::Durability::none &&
+                           !types.contains(source.type) && !shapes.log_of(source.type);
+    if (auto warning =
+            sources::shared_group_warning(*client, source, running_sources, {.lacks_log = lacks_log}))
+      verdict.shared_groups[source.name] = std::move(*warning);
     if (current.find(Document::Kind::source, source.name) != nullptr) continue;
     const auto ids = application::types_in(current).contains(source.type) ? sources::EntityIds::fixed
                                                                           : sources::EntityIds::free;
@@ -309,6 +319,38 @@ void RevisionCheck::Work::check_declared_sinks() {
     if (module.signature) check(module.target, *module.signature);
     if (module.replaced && module.target.share != deployment::full_share)
       check(module.target, *module.replaced);
+  }
+  verdict.problems.insert(verdict.problems.end(), problems.begin(), problems.end());
+}
+
+// A mismatch that exists already blocks only a change of its sender or its receiver. None blocks a rollback.
+void RevisionCheck::Work::check_typed_messages() {
+  std::deque<modules::StoredShapes> declared;
+  std::vector<deployment::Correspondent> all;
+  std::set<std::string> changed;
+  const auto add = [&](const Module& module, const deployment::Signature& signature) {
+    declared.push_back(modules::read_stored_shapes(signature.stored_shapes).value_or(modules::StoredShapes{}));
+    all.push_back({module.target.module, &signature, &declared.back()});
+  };
+  for (const Module& module : modules) {
+    const bool is_changed = module.target.since == revision().number;
+    if (is_changed && module.target.is_rollback) return;
+    if (is_changed) changed.insert(module.target.module);
+    if (module.signature) add(module, *module.signature);
+    if (module.replaced && module.target.share != deployment::full_share) add(module, *module.replaced);
+  }
+  const bool knows_all_types = std::ranges::all_of(modules, [](const Module& one) { return one.signature.has_value(); });
+  std::set<std::string> problems;
+  for (const auto& [sender, receiver, type, text] : message_mismatches(all)) {
+    if (receiver == nullptr && !knows_all_types) continue;
+    if (receiver != nullptr ? changed.contains(receiver->module) && !changed.contains(sender->module)
+                            : types.contains(type)) {
+      problems.insert(fmt::format("{}: keep what module {} needs, or change that module first", text, sender->module));
+    } else if (changed.contains(sender->module)) {
+      problems.insert(text + (receiver == nullptr
+                                  ? ": add its module as [[modules]], or correct the protocol's name"
+                                  : ": build both from the same protocol, and deploy the receiver first"));
+    }
   }
   verdict.problems.insert(verdict.problems.end(), problems.begin(), problems.end());
 }
@@ -383,6 +425,7 @@ void RevisionCheck::check(application::Candidate candidate, const application::R
   config::check_type_latencies(resolved.value().config, latencies);
   for (const config::Problem& problem : latencies) work->verdict.problems.push_back(problem.text);
   if (!work->verdict.problems.empty()) return work->done(work->verdict);
+  work->running_sources = options_.config->get()->sources;
   work->config = std::move(resolved.value().config);
   work->config.definitions = work->revision().definitions;
   obtain_files(work, 0);
@@ -549,6 +592,7 @@ void RevisionCheck::conclude(Work& work) const {
         meant.empty() ? "add its module, or remove the table" : fmt::format("did you mean {}?", meant)));
   }
   work.check_declared_sinks();
+  work.check_typed_messages();
   work.check_formats();
   add_problems(options_.check_host(work.config, types), work.verdict);
   work.done(work.verdict);

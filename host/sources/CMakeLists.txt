@@ -20,6 +20,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     saved_seeks.cpp
     seek_targets.cpp
     shard_counts.cpp
+    shared_group.cpp
     source.cpp
     source_controller.cpp
     source_list.cpp
