@@ -1,4 +1,9 @@
 cmake_minimum_required(VERSION 3.25...4.4)
+# A project that fetches this repository gets only the SDK. project() would change that project's variables.
+if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_SOURCE_DIR)
+  add_subdirectory(sdk)
+  return()
+endif()
 project(shoal VERSION 0.3.0 LANGUAGES C CXX)
 
 set(CMAKE_C_STANDARD 11)

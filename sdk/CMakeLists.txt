@@ -1,7 +1,29 @@
 # The SDK: header-only targets for modules (shoal::sdk, shoal::json, shoal::msgpack, shoal::testkit), the
 # function shoal_add_module, and the CMake package that gives both to projects outside this tree.
-include(CMakePackageConfigHelpers)
+cmake_policy(VERSION 3.22...4.4)
 include(cmake/shoal_add_module.cmake)
+
+# The stack size is only an initial capacity. With 0, decoding does not allocate.
+set(msgpack_definitions MSGPACK_NO_BOOST MSGPACK_EMBED_STACK_SIZE=0)
+
+# Another project has fetched the sources. It gets imported targets, as from the package, which install
+# nothing and are exempt from its warnings.
+if(NOT TARGET shoal_options)
+  foreach(component sdk json msgpack testkit)
+    add_library(shoal::${component} INTERFACE IMPORTED GLOBAL)
+  endforeach()
+  target_compile_features(shoal::sdk INTERFACE cxx_std_20)
+  target_include_directories(shoal::sdk INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/include)
+  target_include_directories(shoal::testkit INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/testkit)
+  target_compile_definitions(shoal::msgpack INTERFACE ${msgpack_definitions})
+  set_property(TARGET shoal::json shoal::msgpack shoal::testkit PROPERTY INTERFACE_LINK_LIBRARIES shoal::sdk)
+  include(cmake/dependencies.cmake)
+  _shoal_find_msgpack("")
+  _shoal_compile_testkit()
+  return()
+endif()
+
+include(CMakePackageConfigHelpers)
 
 set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)
 find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS headers)
@@ -48,8 +70,7 @@ if(NOT SHOAL_MSGPACK_INCLUDE_DIR)
   message(FATAL_ERROR "msgpack-cxx was not found: install it (Debian and Ubuntu: libmsgpack-cxx-dev)")
 endif()
 target_include_directories(shoal_msgpack SYSTEM INTERFACE $<BUILD_INTERFACE:${SHOAL_MSGPACK_INCLUDE_DIR}>)
-# The stack size is only an initial capacity. With 0, decoding does not allocate.
-target_compile_definitions(shoal_msgpack INTERFACE MSGPACK_NO_BOOST MSGPACK_EMBED_STACK_SIZE=0)
+target_compile_definitions(shoal_msgpack INTERFACE ${msgpack_definitions})
 
 # The installed SDK has a copy for machines that lack the library. A copy must include the licence.
 find_file(SHOAL_MSGPACK_LICENCE NAMES copyright LICENSE_1_0.txt NO_DEFAULT_PATH
@@ -74,6 +95,7 @@ write_basic_package_version_file(${generated}/shoal-config-version.cmake
 install(FILES ${generated}/shoal-config.cmake
               ${generated}/shoal-config-version.cmake
               cmake/shoal_add_module.cmake cmake/module_exports.map cmake/pack_bundle.cmake
+              cmake/dependencies.cmake
               cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp cmake/testkit.cpp
         DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} COMPONENT sdk)
 

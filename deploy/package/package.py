@@ -140,8 +140,10 @@ def make(options, work):
     folder.mkdir()
     install_python_sdk(options.build, work / "wheel", symbols)
     bundled, fallback = make_tree(options.build, tree, symbols)
-    make_archive(tree, f"{stem}.tar.gz")
     wheel.make(work / "wheel", tree, version, folder)
+    if options.wheel:
+        return list(folder.iterdir())
+    make_archive(tree, f"{stem}.tar.gz")
     make_deb(tree, version, architecture, deb)
     if options.release:
         make_archive(symbols, f"{stem}.debug.tgz")
@@ -171,6 +173,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the build's folder")
     parser.add_argument("--to", type=pathlib.Path, required=True, help="the folder for the files")
+    parser.add_argument("--wheel", action="store_true", help="make only the wheel")
     parser.add_argument("--release", action="store_true", help="add image, chart, symbols, SBOMs, checksums")
     options = parser.parse_args()
     os.umask(0o022)

@@ -47,7 +47,7 @@ def write_metadata(folder, version, tag):
             *(f"Requires-Dist: {requirement}" for requirement in project["dependencies"]),
         ],
         "WHEEL": ["Wheel-Version: 1.0", "Generator: shoal", "Root-Is-Purelib: false", f"Tag: {tag}"],
-        "entry_points.txt": ["[console_scripts]", *map(" = ".join, project["scripts"].items())],
+        "entry_points.txt": ["[console_scripts]", "shoal = shoal_launcher:main"],
     }
     for name, lines in files.items():
         (folder / name).write_text("\n".join(lines) + "\n", encoding="utf-8")

@@ -47,7 +47,7 @@ function(shoal_add_module name)
   add_library(${name}_linked OBJECT ${ARG_SOURCES})
   target_link_libraries(${name}_linked PUBLIC shoal::sdk ${ARG_LINKS})
   _shoal_compile_for_module(${name}_linked)
-  # In Shoal's own tree the headers change, so only an installed SDK is precompiled for each module.
+  # In Shoal's own tree the headers change, so they are precompiled only for other projects' modules.
   get_target_property(is_installed shoal::sdk IMPORTED)
   if(is_installed)
     target_precompile_headers(${name}_linked PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<shoal/shoal.hpp$<ANGLE-R>>")

@@ -23,3 +23,20 @@ out_of_tree(modules_are_optimized_by_default default_optimization)
 out_of_tree(optimized_modules_are_hardened hardening)
 # The README's session in tests/docs builds the template in the gate.
 shoal_full_tier(template.counter template.aircraft template.least_load)
+
+# git_url(NAME CLASS): one class of test_git_url.py.
+function(git_url name class)
+  add_test(NAME template.git_${name}
+           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_git_url.py ${class})
+  set_tests_properties(template.git_${name} PROPERTIES
+    LABELS template TIMEOUT 600 ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>)
+endfunction()
+
+git_url(configure Configure)
+git_url(cmake CMake)
+git_url(pip Pip)
+shoal_full_tier(template.git_cmake template.git_pip)
+if(SHOAL_TEST_TIME GREATER 1)  # the long tier
+  git_url(pip_with_host PipWithHost)
+  set_tests_properties(template.git_pip_with_host PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
+endif()
