@@ -19,6 +19,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     counters/save_meter.cpp
     counters/shard_work.cpp
     counters/watermark_board.cpp
+    entities/blocking/batch_queue.cpp
     entities/blocking/blocking_pool.cpp
     entities/blocking/blocking_port.cpp
     entities/blocking/blocking_turn.cpp

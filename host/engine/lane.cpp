@@ -235,6 +235,7 @@ bool Lane::sleep() {
   wake_by(durable_.next_due_ns());
   wake_by(ctx_.pacer.next_due_ns());
   wake_by(forwards_.next_due_ns());
+  wake_by(blocking_.next_due_ns());
   for (const ScheduledPart& one : parts_) wake_by(one.part->next_due_ns());
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));

@@ -67,6 +67,16 @@ class Behaviour {
     return table_.receive(state_, slot, turn, message, body);
   }
 
+  // The table of a module that was built with an earlier SDK ends before these fields.
+  bool takes_batches() const { return table_.size >= sizeof table_ && table_.receive_batch != nullptr; }
+  // `size_max` is 0 unless the message with this index is batched.
+  shoal_batch_limits batch_limits(std::uint32_t message) const {
+    return takes_batches() ? table_.batch_limits[message] : shoal_batch_limits{};
+  }
+  shoal_status receive_batch(std::uint32_t message, std::vector<shoal_batch_item>& items) const {
+    return table_.receive_batch(state_, message, items.data(), static_cast<std::uint32_t>(items.size()));
+  }
+
   // These functions tell whether the type implements each optional callback. A callback below may be called
   // only if the type implements it.
   bool takes_replies() const { return table_.on_reply != nullptr; }

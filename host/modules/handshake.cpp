@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t version_bytes_max = 64;
 constexpr std::size_t built_with_bytes_max = 256;
+constexpr std::size_t entity_type_bytes_min = offsetof(shoal_entity_type, batch_limits);
 
 Error bad_table(std::string reason) { return error(ErrorCode::failed, std::move(reason)); }
 
@@ -171,6 +172,24 @@ Result<void> check_older_versions(const shoal_entity_type& type, const std::stri
                   type.state_version));
 }
 
+Result<void> check_batches(const shoal_entity_type& type, const std::string& of) {
+  if (type.size < sizeof type || (type.receive_batch == nullptr && type.batch_limits == nullptr))
+    return success();
+  if (type.receive_batch == nullptr || type.batch_limits == nullptr ||
+      type.execution != SHOAL_EXECUTION_BLOCKING) {
+    return bad_table(fmt::format(
+        "{} takes batches, so it needs batch_limits, receive_batch and SHOAL_EXECUTION_BLOCKING", of));
+  }
+  for (std::uint32_t index = 0; index < type.message_count; ++index) {
+    const shoal_batch_limits& limits = type.batch_limits[index];
+    if (limits.size_max <= SHOAL_BATCH_SIZE_MAX && limits.wait_ms <= SHOAL_BATCH_WAIT_MS_MAX) continue;
+    return bad_table(fmt::format("{}, message {}: a batch can have at most {} inputs, and wait {} ms", of,
+                                 table_element(type.messages, index)->name, SHOAL_BATCH_SIZE_MAX,
+                                 SHOAL_BATCH_WAIT_MS_MAX));
+  }
+  return success();
+}
+
 // Requires: the element's size has been checked.
 Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t index) {
   const auto name = bounded_string(type.name, 64);
@@ -190,6 +209,7 @@ Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t inde
   SHOAL_TRYV(check_functions(type, of));
   SHOAL_TRYV(check_older_versions(type, of));
   SHOAL_TRYV(check_messages(type, of));
+  SHOAL_TRYV(check_batches(type, of));
   return check_events(type, of);
 }
 
@@ -253,7 +273,7 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   Numbered numbered;
   for (std::uint32_t index = 0; index < factory->type_count; ++index) {
     const shoal_entity_type* type = table_element(factory->types, index);
-    if (type->size != factory->types->size || !is_stride(type->size, sizeof(shoal_entity_type))) {
+    if (type->size != factory->types->size || !is_stride(type->size, entity_type_bytes_min)) {
       return bad_table(fmt::format(
           "entity type {}: its size field is wrong: rebuild the module with this host's SDK", index));
     }

@@ -112,19 +112,23 @@ Attachment* EntityLife::prepare_waiting(const EntityRef& ready) {
 }
 
 void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
-  context_.prepare(turn, entity, entities_.attachment_of(entity));
-  next->turn.begin_like(turn);
-  TurnTelemetry::begin_span(context_, next->turn);
-  next->replicas = context_.shared_state->replicas;
-  next->turn.set_replicas(next->replicas.get());
-  next->type = &context_.type_of(entity);
-  ++context_.generations().usage(entity.side()).lent;
-  next->entity = context_.ref_of(entity);
-  next->slot = ShardEntities::slot(entity);
-  next->rule = rule_of(entity);
-  capture_in_pool(context_, turn, entity, *next);
-  entities_.attachment_of(entity)->in_pool = true;
+  lend(turn, entity, *next);
   context_.blocking->put(std::move(next));
+}
+
+void EntityLife::lend(Turn& turn, Entity& entity, BlockingTurn& next) const {
+  context_.prepare(turn, entity, entities_.attachment_of(entity));
+  next.turn.begin_like(turn);
+  TurnTelemetry::begin_span(context_, next.turn);
+  next.replicas = context_.shared_state->replicas;
+  next.turn.set_replicas(next.replicas.get());
+  next.type = &context_.type_of(entity);
+  ++context_.generations().usage(entity.side()).lent;
+  next.entity = context_.ref_of(entity);
+  next.slot = ShardEntities::slot(entity);
+  next.rule = rule_of(entity);
+  capture_in_pool(context_, turn, entity, next);
+  entities_.attachment_of(entity)->in_pool = true;
 }
 
 void EntityLife::take_from_pool(Entity& entity) const {
@@ -323,6 +327,12 @@ TurnResult EntityLife::failed(Turn& turn, Entity& entity, shoal_status status, b
     settle_failure(turn, entity);
   }
   return {DeadLetterReason::turn_failed};
+}
+
+TurnResult EntityLife::failed_in_batch(const Turn& turn, const Entity& entity, shoal_status status) {
+  ++context_.generations().usage(entity.side()).turns;
+  reruns_.count_failure(turn, entity.side());
+  return {status == SHOAL_STATUS_UNDECODABLE ? DeadLetterReason::undecodable : DeadLetterReason::turn_failed};
 }
 
 void EntityLife::reload_later(Turn& turn, Entity& entity) {

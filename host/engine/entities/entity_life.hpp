@@ -87,6 +87,8 @@ class EntityLife {
   // Submits a turn to a blocking type's thread pool, which has exclusive use of the entity's slot until the
   // turn comes back.
   void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;
+  // Does the same, except that the caller submits `next` as a part of a batch.
+  void lend(Turn& turn, Entity& entity, BlockingTurn& next) const;
   // Calls the handler for `cause`, and records a successful turn for the log. `is_new` is as for `received`.
   // Requires: the turn has been prepared for the entity, whose generation has the handler.
   template <class Cause>
@@ -98,6 +100,8 @@ class EntityLife {
   TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new, const Input& input);
   // Called if the entity's generation has no handler for the turn's message. The entity is unchanged.
   TurnResult unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what);
+  // Called if an input has failed in a batch of its own, or was undecodable. The entity is unchanged.
+  TurnResult failed_in_batch(const Turn& turn, const Entity& entity, shoal_status status);
   // Called when a turn has come back from the thread pool.
   void take_from_pool(Entity& entity) const;
   // Called when a turn without a message, such as a timer's turn, has ended. Records its effects for the log.

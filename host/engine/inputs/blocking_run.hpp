@@ -4,7 +4,10 @@
 //
 // One lane owns and uses the object. The pools must be joined before the object is destroyed.
 
+#include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "host/engine/entities/blocking/returned_turns.hpp"
@@ -32,19 +35,31 @@ class BlockingRun {
   bool exchange();
   // Whether no turn is in flight, and no entity is ready.
   bool is_idle() const;
+  // When a batch that has not filled can be submitted, on the steady clock.
+  std::optional<std::int64_t> next_due_ns() const;
 
  private:
   bool take_turns_back();
   void complete(std::unique_ptr<BlockingTurn> done);
   bool send_turns(BlockingPort& port);
-  void send_next(const EntityRef& ready);
-  void send(Shard& shard, const EntityRef& ready, const OwnedInput& input);
+  void complete_item();
+  void send_next(BlockingPort& port, const EntityRef& ready);
+  bool await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready);
+  bool send_batch(BlockingPort& port);
+  std::size_t fill_batch(BlockingTurn& batch, const BatchKind& kind, const EntityRef& ready,
+                         std::size_t bytes);
+  bool admit(Shard& shard, const OwnedInput& input);
+  void refuse_unless_started(Shard& shard, const OwnedInput& input, const TurnResult& result);
 
   LaneContext& ctx_;
   Outflow& outflow_;
   Settler& settler_;
   ReturnedTurns returned_turns_{ctx_.inbox};
   std::vector<BlockingPort*> ports_;
+  // The batch whose items are being completed, which back-pressure may interrupt.
+  std::unique_ptr<BlockingTurn> returned_batch_;
+  std::size_t next_item_ = 0;
+  std::int64_t next_warning_ns_ = 0;  // about a failed batch
 };
 
 }  // namespace shoal::engine

@@ -34,6 +34,9 @@ struct TurnIdentity {
   std::uint64_t hash = 0;
 };
 
+// Stands for a batch of several inputs. With an empty entity id, it blames none of them.
+inline constexpr TurnIdentity whole_batch{CrashCause::record, 0};
+
 // How the code has ended the process. The values are stored.
 enum class CrashKind : std::uint8_t { signal, exit, hang };
 
@@ -51,7 +54,8 @@ inline constexpr std::size_t crash_bytes_max = crash_entity_bytes_max + 2 * cras
 template <class Text>
 struct BasicCrash {
   bool operator==(const BasicCrash&) const = default;
-  // Whether a record has caused it before reaching an entity, for example in its source's format.
+  // Whether a record has caused it before reaching an entity, for example in its source's format, or
+  // a whole batch has.
   bool precedes_entity() const { return turn.cause == CrashCause::record && entity.empty(); }
 
   std::uint64_t process = 0;  // the dead process's host number, which identifies the crash

@@ -159,6 +159,10 @@ void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) 
          << "/" << std::int64_t{record->partition} << " for type " << type.name;
     return;
   }
+  if (turn.input().phase() == SHOAL_PHASE_BATCH) {
+    text << " in a batch of type " << type.name;
+    return;
+  }
   text << " in a turn of type " << type.name << ", entity ";
   text.add_id(current.id());
   if (current.id().size() < current.id_bytes) {

@@ -33,6 +33,9 @@ class OwnedInput {
   // Whether an operator has decided that the input becomes a dead letter when its turn comes.
   bool is_skipped() const { return is_skipped_; }
   void skip() { is_skipped_ = true; }
+  // Whether the input was in a batch that has failed, and so needs a batch of its own.
+  bool runs_alone() const { return runs_alone_; }
+  void isolate() { runs_alone_ = true; }
 
  private:
   template <class Storage>
@@ -47,6 +50,7 @@ class OwnedInput {
   std::shared_ptr<const void> storage_;
   std::size_t bytes_ = sizeof(OwnedInput);
   bool is_skipped_ = false;
+  bool runs_alone_ = false;
 };
 
 }  // namespace shoal::engine

@@ -147,7 +147,7 @@ void TurnCapture::set_edit(const Turn& turn, std::string_view row, std::string_v
 }
 
 std::optional<std::string> TurnCapture::describe(const modules::EntityType& type, const void* slot) {
-  if (!type.behaviour.describes()) return std::nullopt;
+  if (slot == nullptr || !type.behaviour.describes()) return std::nullopt;
   if (!is_state_too_large) {
     const modules::BoundedWriter json(captured_state_bytes_max);
     const shoal_status status = type.behaviour.describe(slot, json.abi());

@@ -44,6 +44,7 @@ TurnIdentity identify(const shoal_record& record) {
 }
 
 TurnIdentity identify(const Input& input) {
+  if (input.phase() == SHOAL_PHASE_BATCH) return whole_batch;
   if (const ReplayedLetter* replayed = input.letter())
     return identity_from(CrashCause::request, replayed->letter.id.series, replayed->letter.id.number);
   if (input.reply() != nullptr) return identity_from(CrashCause::reply, input.reply()->cause);

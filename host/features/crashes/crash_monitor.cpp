@@ -34,6 +34,7 @@ std::string_view manner_of(const engine::Crash& crash) {
 }
 
 std::string culprit_of(const engine::Crash& crash) {
+  if (crash.turn == engine::whole_batch) return "a batch";
   return crash.precedes_entity() ? "record conversion" : "entity " + management::percent_encode(crash.entity);
 }
 
@@ -41,6 +42,8 @@ std::string_view consequence_of(const engine::Crash& crash, const engine::CrashL
   if (crash.verdict == engine::CrashVerdict::rolled_back)
     return "the module has been rolled back or replaced";
   if (crashes.parks_entity(crash)) return "the entity is parked";
+  if (crash.turn == engine::whole_batch)
+    return "the type's inputs run alone for ten minutes, to find the cause";
   if (crash.turn.cause == engine::CrashCause::record)
     return "the record becomes a dead letter, unless its source has crashing_records = \"retry\"";
   return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";

@@ -22,6 +22,7 @@
 //   void on(shoal::Context&, shoal::Tombstone);
 //       Handles a record with a null value. Without this overload, such a record becomes a dead letter.
 //   void on_reply(shoal::Context&, const shoal::Reply&);
+//       Gets the replies of asks by name. A typed ask names its own handler (see Entity::on_reply).
 //   void on_timer(shoal::Context&, const shoal::Timer&);
 //   void on_receive_timeout(shoal::Context&);
 //   void on_reminder(shoal::Context&, const shoal::Reminder&);
@@ -52,206 +53,42 @@
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
 #include "shoal/context.hpp"
-#include "shoal/detail/declared_names.hpp"
+#include "shoal/detail/behaviour_concepts.hpp"
 #include "shoal/detail/declared_reply.hpp"
+#include "shoal/detail/named_handlers.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/detail/value_shape.hpp"
 #include "shoal/event_number.hpp"
 #include "shoal/fields.hpp"
+#include "shoal/protocol.hpp"
 
 namespace shoal {
 namespace detail {
-
-template <class... Ts>
-struct Types {
-  static constexpr std::size_t size = sizeof...(Ts);
-  template <class... More>
-  using Append = Types<Ts..., More...>;
-};
-
-template <class Behaviour, class Message>
-concept Handles =
-    requires(Behaviour& behaviour, Context& ctx, const Message& message) { behaviour.on(ctx, message); };
-
-template <class Behaviour, class Message>
-using MutatingHandler = decltype(std::declval<Behaviour&>().on(
-    std::declval<Context&>(), std::declval<const Message&>())) (Behaviour::*)(Context&, const Message&);
-
-// True if the type has a StateGuard, but `on` for this message cannot change the behaviour. The last test may
-// instantiate a template with a const behaviour, so it is made only where it matters.
-template <bool is_guarded, class Behaviour, class Message>
-concept HandlesAsConst = is_guarded && (!requires {
-                                           static_cast<MutatingHandler<Behaviour, Message>>(&Behaviour::on);
-                                         }) && Handles<const Behaviour, Message>;
-
-template <class Behaviour, class Message>
-using Returned = std::remove_cvref_t<decltype(std::declval<Behaviour&>().on(std::declval<Context&>(),
-                                                                            std::declval<const Message&>()))>;
-
-// The reply's type is that which `.on` declares, or else that which the handler returns.
-template <class Behaviour, class Message, class Declared>
-struct ReplyOf : std::type_identity<Declared> {};
-template <class Behaviour, class Message>
-  requires Handles<Behaviour, Message> && (!std::is_void_v<Returned<Behaviour, Message>>)
-struct ReplyOf<Behaviour, Message, Raw> : std::type_identity<Returned<Behaviour, Message>> {};
-
-template <class Behaviour, class Message>
-void handle(Behaviour& behaviour, Context& ctx, const Message& message) {
-  if constexpr (std::is_void_v<Returned<Behaviour, Message>>) {
-    behaviour.on(ctx, message);
-  } else {
-    ctx.reply(behaviour.on(ctx, message));
-  }
-}
-
-// A message that gets its body as it is, like Raw. Uses braces, because compilers disagree on whether
-// is_constructible covers aggregate initialization.
-template <class Message>
-concept Undecoded = (!Described<Message> && !MsgpackDefined<Message>) &&
-                    requires(std::string_view text) { Message{text}; };
-
-template <class Behaviour>
-concept HandlesTombstones = requires(Behaviour& behaviour, Context& ctx) { behaviour.on(ctx, Tombstone{}); };
-
-template <class Behaviour, class Event>
-concept Applies = requires(Behaviour& behaviour, const Event& event) { behaviour.apply(event); };
-
-template <class Behaviour, class State>
-concept Migrates = requires(Behaviour& behaviour, const State& state) { behaviour.migrate(state); };
-
-// Rejects parameters that bind to a temporary, since those cannot return the result.
-template <class Behaviour, class State>
-concept Reverts = requires(const Behaviour& behaviour, State& state) {
-                    { behaviour.revert(state) } -> std::same_as<void>;
-                  } && (!requires(const Behaviour& behaviour) { behaviour.revert(std::declval<State>()); });
-
-// Matches any function that is meant to be `revert`, so that a wrong signature fails the build rather than a
-// rollback.
-template <class Behaviour, class State>
-concept DeclaresRevert = requires(Behaviour& behaviour, State& state) { behaviour.revert(state); } ||
-                         requires(Behaviour& behaviour, State& state) { behaviour.revert(&state); } ||
-                         requires(Behaviour& behaviour) {
-                           { behaviour.revert() } -> std::same_as<State>;
-                         };
-
-// Counts the older structs, newest first, up to the first one that has no `revert`.
-template <class Behaviour, class... Older>
-consteval std::uint32_t revertible_count(Types<Older...>) {
-  std::uint32_t count = 0;
-  for (const bool reverts : {Reverts<Behaviour, Older>..., false}) {
-    if (!reverts) break;
-    ++count;
-  }
-  return count;
-}
-
-template <class Behaviour>
-concept Configures = requires(const Config& config) { Behaviour::configure(config); };
-
-template <class Behaviour>
-concept Admits = requires(const Record& record) {
-                   { Behaviour::admit(record) } -> std::same_as<Admission>;
-                 };
-
-// `admit` with the settings that `configure` returned.
-template <class Behaviour>
-concept AdmitsBySettings = requires(const Record& record, const Config& config) {
-                             {
-                               Behaviour::admit(record, Behaviour::configure(config))
-                               } -> std::same_as<Admission>;
-                           };
-
-template <class Behaviour>
-concept OnReply =
-    requires(Behaviour& behaviour, Context& ctx, const Reply& reply) { behaviour.on_reply(ctx, reply); };
-
-template <class Behaviour>
-concept OnTimer =
-    requires(Behaviour& behaviour, Context& ctx, const Timer& timer) { behaviour.on_timer(ctx, timer); };
-
-template <class Behaviour>
-concept OnReceiveTimeout =
-    requires(Behaviour& behaviour, Context& ctx) { behaviour.on_receive_timeout(ctx); };
-
-template <class Behaviour>
-concept OnReminder = requires(Behaviour& behaviour, Context& ctx, const Reminder& reminder) {
-                       behaviour.on_reminder(ctx, reminder);
-                     };
-
-template <class Behaviour>
-concept OnAlarm = requires(Behaviour& behaviour, Context& ctx) { behaviour.on_alarm(ctx); };
-
-template <class Behaviour>
-concept OnStop =
-    requires(Behaviour& behaviour, Context& ctx, StopReason reason) { behaviour.on_stop(ctx, reason); };
-
-// Matches an overload of `on` that is meant for tombstones, even if its signature is wrong. A template that
-// accepts any message does not count.
-template <class Behaviour>
-concept DeclaresTombstoneHandler = requires(Behaviour& behaviour) { behaviour.on(Tombstone{}); } ||
-                                   (
-                                       requires(Behaviour & behaviour, Context& ctx, Tombstone& tombstone) {
-                                         behaviour.on(ctx, tombstone);
-                                       } && !requires(Behaviour & behaviour, Context& ctx,
-                                                      HookNames& other) { behaviour.on(ctx, other); });
-
-template <class Behaviour>
-consteval void check_hooks() {
-  static_assert(Configures<Behaviour> || !DeclaresConfigure<Behaviour>,
-                "configure has the wrong signature: declare it public, as static Settings configure(const "
-                "shoal::Config&)");
-  static_assert(Admits<Behaviour> || AdmitsBySettings<Behaviour> || !DeclaresAdmit<Behaviour>,
-                "admit has the wrong signature: declare it public, as static shoal::Admission admit(const "
-                "shoal::Record&), optionally with a second parameter const Settings&");
-  static_assert(
-      HandlesTombstones<Behaviour> || !DeclaresTombstoneHandler<Behaviour>,
-      "on has the wrong signature: declare it public, as void on(shoal::Context&, shoal::Tombstone)");
-  static_assert(OnReply<Behaviour> || !DeclaresOnReply<Behaviour>,
-                "on_reply has the wrong signature: declare it public, as void on_reply(shoal::Context&, "
-                "const shoal::Reply&)");
-  static_assert(OnTimer<Behaviour> || !DeclaresOnTimer<Behaviour>,
-                "on_timer has the wrong signature: declare it public, as void on_timer(shoal::Context&, "
-                "const shoal::Timer&)");
-  static_assert(OnReceiveTimeout<Behaviour> || !DeclaresOnReceiveTimeout<Behaviour>,
-                "on_receive_timeout has the wrong signature: declare it public, as void "
-                "on_receive_timeout(shoal::Context&)");
-  static_assert(OnReminder<Behaviour> || !DeclaresOnReminder<Behaviour>,
-                "on_reminder has the wrong signature: declare it public, as void "
-                "on_reminder(shoal::Context&, const shoal::Reminder&)");
-  static_assert(OnAlarm<Behaviour> || !DeclaresOnAlarm<Behaviour>,
-                "on_alarm has the wrong signature: declare it public, as void on_alarm(shoal::Context&)");
-  static_assert(OnStop<Behaviour> || !DeclaresOnStop<Behaviour>,
-                "on_stop has the wrong signature: declare it public, as void on_stop(shoal::Context&, "
-                "shoal::StopReason)");
-}
-
-// An aggregate is never constructed from a Context, even if its first member could be.
-template <class Behaviour>
-concept ConstructedInTurn = std::constructible_from<Behaviour, Context&> && (!std::is_aggregate_v<Behaviour>);
-
-template <class Entry, std::size_t size>
-consteval std::array<Entry, size + 1> appended(const std::array<Entry, size>& entries, const Entry& last) {
-  std::array<Entry, size + 1> longer{};
-  for (std::size_t i = 0; i < size; ++i) longer[i] = entries[i];
-  longer[size] = last;
-  return longer;
-}
 
 // The versions of one event, newest first. `OlderStructs` were written by older versions of the module.
 template <class Struct, class... OlderStructs>
 struct EventStructs {};
 
+constexpr shoal_batch_limits limits_of(BatchOptions options) {
+  if (options.size < 1 || options.size > SHOAL_BATCH_SIZE_MAX) throw "a batch's size must be 1 to 10,000";
+  if (options.wait.count() < 0 || options.wait.count() > SHOAL_BATCH_WAIT_MS_MAX)
+    throw "a batch's wait must be 0 to 1,000 ms";
+  return {options.size, static_cast<std::uint32_t>(options.wait.count())};
+}
+
 }  // namespace detail
 
 // The declaration of an entity type. shoal::entity creates it.
 template <class BehaviourType, class MessageTypes = detail::Types<>, class EventTypes = detail::Types<>,
-          class OlderStateTypes = detail::Types<>, std::size_t reminder_count = 0>
+          class OlderStateTypes = detail::Types<>, std::size_t reminder_count = 0,
+          class DeclaredTypes = detail::Types<>>
 struct Entity {
   using Behaviour = BehaviourType;
   using Messages = MessageTypes;
   using Events = EventTypes;
   using OlderStates = OlderStateTypes;
+  using Declared = DeclaredTypes;  // an Exchange for each message, and the named handlers
 
   const char* name = nullptr;
   std::array<detail::MessageEntry, Messages::size> messages{};
@@ -271,19 +108,46 @@ struct Entity {
   // allows any reply.
   template <class Message, class ReplyType = Raw>
   consteval auto on(const char* message_name, const Codec& codec) const {
-    static_assert(detail::Handles<Behaviour, Message>,
-                  "the behaviour has no function on(shoal::Context&, const Message&) for this message");
+    static_assert(
+        detail::Handles<Behaviour, Message> || detail::HandlesBatch<Behaviour, Message>,
+        "the behaviour has no function on(shoal::Context&, const Message&) for this message, and no "
+        "static function on(shoal::Batch<Message>)");
     detail::check_message_name(message_name);
     detail::check_distinct(messages, message_name);
-    Entity<Behaviour, typename Messages::template Append<Message>, Events, OlderStates, reminder_count>
-        longer{};
     using ReplyBody = typename detail::ReplyOf<Behaviour, Message, ReplyType>::type;
+    static_assert(!detail::ReturnsOther<Behaviour, Message, ReplyBody>,
+                  "the handler returns another type than the reply that .on<Message, Reply> declares");
+    Entity<Behaviour, typename Messages::template Append<Message>, Events, OlderStates, reminder_count,
+           typename Declared::template Append<detail::Exchange<Message, ReplyBody>>>
+        longer{};
     using Body = std::conditional_t<detail::Undecoded<Message>, Raw, Message>;
     longer.messages = detail::appended(
         messages, detail::MessageEntry{message_name, &codec, &detail::shape_of<Body>,
                                        &detail::shape_of<ReplyBody>, detail::reply_tag<ReplyBody>()});
     longer.events = events;
-    return with_rest(longer);
+    if constexpr (detail::HandlesBatch<Behaviour, Message>) {
+      longer.messages.back().batch = detail::limits_of({});
+      return with_rest(longer).blocking();
+    } else {
+      return with_rest(longer);
+    }
+  }
+
+  // Sets the size and the wait of a declared message's batches (see shoal/batch.hpp).
+  template <class Message>
+  consteval Entity batch(BatchOptions options) const {
+    static_assert(
+        detail::HandlesBatch<Behaviour, Message>,
+        "the behaviour must handle this message only with a static function on(shoal::Batch<Message>)");
+    Entity changed = *this;
+    const auto is_it = []<class... All>(detail::Types<All...>) {
+      return std::array<bool, Messages::size>{std::is_same_v<All, Message>...};
+    }(Messages{});
+    if (is_it == decltype(is_it){}) throw "declare the message with .on before .batch";
+    for (std::size_t i = 0; i < is_it.size(); ++i) {
+      if (is_it[i]) changed.messages[i].batch = detail::limits_of(options);
+    }
+    return changed;
   }
 
   // Declares an event for ctx.persist and `apply`. `OlderEvents` are the structs of its older versions,
@@ -296,13 +160,52 @@ struct Entity {
     detail::check_distinct(events, event_name);
     detail::check_distinct_numbers(events, event_number(event_name));
     using Structs = detail::EventStructs<Event, OlderEvents...>;
-    Entity<Behaviour, Messages, typename Events::template Append<Structs>, OlderStates, reminder_count>
+    Entity<Behaviour, Messages, typename Events::template Append<Structs>, OlderStates, reminder_count,
+           Declared>
         longer{};
     longer.messages = messages;
     longer.events =
         detail::appended(events, detail::EventEntry{event_name, 1 + sizeof...(OlderEvents), &codec,
                                                     &detail::type_tag<Event>, event_number(event_name)});
     return with_rest(longer);
+  }
+
+  // Declares a member function that typed asks name, with the signature
+  //
+  //   void handler(shoal::Context&, const shoal::Answer<Reply>&);     optionally with a third one, const
+  //   Data&
+  //
+  // Pending asks are stored under `handler_name`, so keep that when you rename the function. Hosts notice if
+  // it disappears, or if `Data` changes.
+  template <auto handler>
+  consteval auto on_reply(std::string_view handler_name) const {
+    detail::check_message_name(handler_name);
+    return with_reply_handler<handler>(event_number(handler_name), handler_name);
+  }
+  // Lets the function take over from `on_reply` the asks that were made by name with `shoal::then(id, data)`.
+  // An ask without a continuation has the id 0. Typed asks use the first declaration of their handler.
+  template <auto handler>
+  consteval auto on_reply(std::uint32_t id) const {
+    return with_reply_handler<handler>(id, {});
+  }
+
+  // Declares a struct for ctx.remind, which `on(shoal::Context&, const Message&)` handles. Only the entity
+  // itself can send it. Pending reminders are stored under `message_name`, and hosts notice if that
+  // disappears, or if the struct changes.
+  template <class Message>
+  consteval auto reminder(std::string_view message_name) const {
+    static_assert(detail::Handles<Behaviour, Message>,
+                  "the behaviour has no function on(shoal::Context&, const Message&) for this reminder");
+    detail::check_message_name(message_name);
+    using Handler = detail::ReminderHandler<Message>;
+    detail::ReminderEntry entry =
+        payload_entry<Message>(detail::Wakeup::reminder, event_number(message_name));
+    entry.name = message_name;
+    entry.handler = &detail::type_tag<Handler>;
+    if constexpr (detail::Handles<Behaviour, Message>)
+      entry.resume = &detail::resume_reminder<Behaviour, Message>;
+    entry.is_const = detail::HandlesAsConst<true, Behaviour, Message>;
+    return with_continuation<Handler>(entry);
   }
 
   // Declares that the reminders which are set with `shoal::then(id, payload)` have this type of payload, so
@@ -335,7 +238,7 @@ struct Entity {
         detail::revertible_count<Behaviour>(detail::Types<Older...>{}) ==
             (0U + ... + unsigned{detail::Reverts<Behaviour, Older>}),
         "revert skips a version: each struct that is newer than one with revert(OlderState&) needs one too");
-    Entity<Behaviour, Messages, Events, detail::Types<Older...>, reminder_count> changed{};
+    Entity<Behaviour, Messages, Events, detail::Types<Older...>, reminder_count, Declared> changed{};
     changed.messages = messages;
     changed.events = events;
     auto result = with_rest(changed);
@@ -371,14 +274,43 @@ struct Entity {
   template <class Payload>
   consteval auto with_payload(detail::Wakeup kind, std::uint32_t id) const {
     static_assert(!std::is_same_v<Payload, NoPayload>, "an id without a payload needs no declaration");
+    return with_continuation<>(payload_entry<Payload>(kind, id));
+  }
+
+  template <class Payload>
+  static constexpr detail::ReminderEntry payload_entry(detail::Wakeup kind, std::uint32_t id) {
+    return {kind, id, &detail::shape_of<Payload>, detail::reply_tag<Payload>()};
+  }
+
+  template <auto handler>
+  consteval auto with_reply_handler(std::uint32_t id, std::string_view handler_name) const {
+    using Owner = typename detail::HandlerOf<handler>::Behaviour;
+    using Data = typename detail::HandlerOf<handler>::Data;
+    static_assert(std::is_base_of_v<Owner, Behaviour>,
+                  "a reply's handler must be a member of the behaviour: void handler(shoal::Context&, const "
+                  "shoal::Answer<Reply>&), optionally with a third parameter const Data&");
+    using Payload = std::conditional_t<std::is_same_v<Data, NoPayload>, void, Data>;
+    detail::ReminderEntry entry = payload_entry<Payload>(detail::Wakeup::reply, id);
+    entry.name = handler_name;
+    entry.handler = &detail::type_tag<detail::ReplyHandler<handler>>;
+    if constexpr (std::is_base_of_v<Owner, Behaviour>)
+      entry.resume = &detail::resume_reply<Behaviour, handler>;
+    entry.is_const = std::is_const_v<Owner>;
+    return with_continuation<detail::ReplyHandler<handler>>(entry);
+  }
+
+  template <class... Handler>
+  consteval auto with_continuation(const detail::ReminderEntry& entry) const {
     for (const detail::ReminderEntry& other : reminders) {
-      if (other.kind == kind && other.id == id) throw "two reminders or timers of the type have the same id";
+      if (other.kind == entry.kind && other.id == entry.id)
+        throw "two reminders, timers or reply handlers of the type have the same name or id";
     }
-    Entity<Behaviour, Messages, Events, OlderStates, reminder_count + 1> longer{};
+    Entity<Behaviour, Messages, Events, OlderStates, reminder_count + 1,
+           typename Declared::template Append<Handler...>>
+        longer{};
     longer.messages = messages;
     longer.events = events;
-    longer.reminders = detail::appended(
-        reminders, detail::ReminderEntry{kind, id, &detail::shape_of<Payload>, detail::reply_tag<Payload>()});
+    longer.reminders = detail::appended(reminders, entry);
     return with_rest(longer);
   }
 
@@ -408,6 +340,26 @@ consteval auto entity(const char* name) {
   Entity<Behaviour> entity{};
   entity.name = name;
   return entity;
+}
+
+namespace detail {
+template <class Declaration>
+consteval auto with_messages(const Declaration& declaration, const MessageName*, Types<>) {
+  return declaration;
+}
+template <class Declaration, class Message, class ReplyType, class... Rest>
+consteval auto with_messages(const Declaration& declaration, const MessageName* next,
+                             Types<Exchange<Message, ReplyType>, Rest...>) {
+  return with_messages(declaration.template on<Message, ReplyType>(next->name, *next->codec), next + 1,
+                       Types<Rest...>{});
+}
+}  // namespace detail
+
+// Declares an entity type with the name and the messages of a protocol. `.on` can add further messages.
+template <class Behaviour, class... Exchanges>
+consteval auto entity(const Protocol<Exchanges...>& implemented) {
+  return detail::with_messages(entity<Behaviour>(implemented.name), implemented.messages.data(),
+                               detail::Types<Exchanges...>{});
 }
 
 }  // namespace shoal

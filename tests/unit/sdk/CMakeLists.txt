@@ -40,6 +40,9 @@ shoal_test(sdk_pipeline_test LABEL unit SOURCES pipeline_test.cpp LINKS shoal::t
 shoal_test(sdk_message_id_test LABEL unit SOURCES message_id_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_returned_reply_test LABEL unit SOURCES returned_reply_test.cpp
            LINKS shoal::testkit shoal::json)
+shoal_test(sdk_typed_messages_test LABEL unit SOURCES typed_messages_test.cpp
+           LINKS shoal::testkit shoal::json shoal::msgpack)
+shoal_test(sdk_batch_test LABEL unit SOURCES batch_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk shoal::json)
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
 target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")
@@ -59,7 +62,7 @@ add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving 
 # Each is a script in which the compiler looks at sources.
 foreach(script revert_mistakes_are_named state_codec_is_named strategy_mistakes_are_named
                hook_and_field_mistakes_are_named callback_and_name_mistakes_are_named
-               core_headers_stand_alone)
+               typed_mistakes_are_named core_headers_stand_alone)
   add_test(NAME sdk_${script}
            COMMAND ${CMAKE_COMMAND} -DCOMPILER=${CMAKE_CXX_COMPILER} -DSDK=${PROJECT_SOURCE_DIR}/sdk
                    -P ${CMAKE_CURRENT_SOURCE_DIR}/${script}.cmake)

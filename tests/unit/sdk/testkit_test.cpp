@@ -256,7 +256,7 @@ TEST(AbiPage, HasTheTableOfPhases) {
     std::getline(cells, cell, '|');
     std::getline(cells, cell, '|');
     const std::string name = cell;
-    for (shoal_phase phase = SHOAL_PHASE_CONSTRUCT; phase <= SHOAL_PHASE_ALARM; ++phase) {
+    for (shoal_phase phase = SHOAL_PHASE_CONSTRUCT; phase <= SHOAL_PHASE_BATCH; ++phase) {
       ASSERT_TRUE(static_cast<bool>(std::getline(cells, cell, '|')));
       const bool legal = (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(phase)) != 0;
       EXPECT_EQ(cell, legal ? " yes " : " - ") << name << "in phase " << phase;

@@ -17,6 +17,10 @@ namespace {
 
 constexpr std::size_t thread_name_bytes_max = 15;  // Linux's bound
 
+void leave_record(BlockingTurn& turn) {
+  if (turn.input && (*turn.input)->is_for<PartitionOffset>()) turn.end = BlockingEnd::not_begun;
+}
+
 }  // namespace
 
 BlockingPool::BlockingPool(const Options& options) : counters_(options.lanes) {
@@ -86,12 +90,15 @@ void BlockingPool::loop(Worker& worker) {
 }
 
 void BlockingPool::run(Worker& worker, std::unique_ptr<BlockingTurn> turn) const {
-  const bool is_record = turn->input && (*turn->input)->is_for<PartitionOffset>();
-  if (is_record && draining_.load(std::memory_order_acquire)) {
-    turn->end = BlockingEnd::not_begun;
-  } else {
-    worker.watch.set_turn(turn->turn);
-    const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id),
+  if (draining_.load(std::memory_order_acquire)) {
+    leave_record(*turn);
+    for (const auto& item : turn->items) leave_record(*item);
+  }
+  if (turn->end != BlockingEnd::not_begun) {
+    const Turn& first = turn->items.empty() ? turn->turn : turn->items.front()->turn;
+    // A crash is blamed on an input only if that runs alone.
+    worker.watch.set_turn(turn->items.size() > 1 ? turn->turn : first);
+    const WatchedTurn watch(worker.watch, turn->entity.type, to_view(first.abi()->entity_id),
                             turn->entity.shard);
     turn->run(wall_clock_ns(), steady_ns(), worker.watch);
   }

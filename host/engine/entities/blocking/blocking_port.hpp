@@ -10,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "host/engine/entities/blocking/batch_queue.hpp"
 #include "host/engine/entities/blocking/blocking_pool.hpp"
 #include "host/engine/messages/entity_ref.hpp"
 
@@ -29,8 +30,11 @@ class BlockingPort {
 
   // Whether another turn may be submitted.
   bool has_capacity() const { return out_ < options_.pool->turns_max(); }
-  // Whether no turn is in flight, and no entity is ready.
-  bool idle() const { return out_ == 0 && ready_.empty(); }
+  // Whether another batch may be submitted. While all threads are busy, inputs should rather stay in their
+  // mailboxes, where they form larger batches.
+  bool has_batch_capacity() const { return batches_out_ <= options_.pool->threads(); }
+  // Whether nothing is in flight, and no entity is ready or waits for a batch.
+  bool idle() const { return out_ == 0 && ready_.empty() && batches_out_ == 0 && batches_.empty(); }
 
   // Sets the entity types that later turns may send messages to.
   void set_catalogue(std::shared_ptr<const Catalogue> catalogue) { catalogue_ = std::move(catalogue); }
@@ -42,12 +46,22 @@ class BlockingPort {
 
   // Returns an empty turn. Requires: has_capacity().
   std::unique_ptr<BlockingTurn> make();
-  // Submits the turn to the pool. The completed turn comes back through the lane's ReturnedTurns.
+  // Returns an empty batch or item, which may not ask.
+  std::unique_ptr<BlockingTurn> make_for_batch();
+  // Submits the turn or batch to the pool. The completed turn comes back through the lane's ReturnedTurns.
   void put(std::unique_ptr<BlockingTurn> turn);
   // Starts the turns that have been submitted.
   void wake() const { options_.pool->wake(); }
   // Recycles a completed turn, after its results have been taken.
   void give_back(std::unique_ptr<BlockingTurn> turn);
+  // Does the same for a batch, whose items have been recycled.
+  void give_back_batch(std::unique_ptr<BlockingTurn> batch);
+  // Recycles an item, or a batch that was not submitted.
+  void recycle(std::unique_ptr<BlockingTurn> item);
+
+  BatchQueue& batches() { return batches_; }
+  // The number of Kafka records and messages in all mailboxes.
+  std::size_t waiting() const { return waiting_; }
 
   // These functions manage the FIFO queue of entities that are ready for their next turn. The queue may
   // contain duplicates.
@@ -62,6 +76,7 @@ class BlockingPort {
   // Removes the entities of a closed shard from the queue of ready entities.
   void forget(ShardId shard) {
     std::erase_if(ready_, [shard](const EntityRef& entity) { return entity.shard == shard; });
+    batches_.forget(shard);
   }
 
   // The following two functions account for a Kafka record or message that enters or leaves its entity's
@@ -77,7 +92,9 @@ class BlockingPort {
   std::shared_ptr<const SinkNames> sinks_;
   std::deque<EntityRef> ready_;
   std::vector<std::unique_ptr<BlockingTurn>> free_;
+  BatchQueue batches_;
   std::size_t out_ = 0;
+  std::size_t batches_out_ = 0;
   std::size_t waiting_ = 0;
   std::size_t waiting_bytes_ = 0;
 };

@@ -45,6 +45,7 @@ void BlockingTurn::run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnW
     description = describe_slot(*type, slot);
     return;
   }
+  if (!items.empty()) return run_batch(wall_clock_ns, steady_ns);
   turn.begin_batch(wall_clock_ns, steady_ns);
   run_calls(steady_ns, watch);
   effect_bytes = records.bytes() + outgoing.bytes();
@@ -95,6 +96,36 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
   }
   const shoal_stop_reason reason = turn.changes().stop_reason;
   if (reason != 0 && rule.of(reason) == Leaving::ends) last_turn(rule.reason_of_end(reason), watch);
+}
+
+// Each item is charged an equal share of the call's duration.
+void BlockingTurn::run_batch(std::int64_t wall_clock_ns, std::int64_t steady_ns) {
+  std::vector<BlockingTurn*> taken;
+  std::vector<shoal_batch_item> arguments;
+  for (const auto& item : items) {
+    item->turn.begin_batch(wall_clock_ns, steady_ns);
+    if (item->deadline_ns != 0 && steady_ns >= item->deadline_ns) item->end = BlockingEnd::too_late;
+    if (item->end != BlockingEnd::ran) continue;
+    taken.push_back(item.get());
+    arguments.push_back({item->turn.abi(), item->body, SHOAL_STATUS_OK, 0});
+  }
+  if (taken.empty()) return;
+  Turn& first = taken.front()->turn;
+  status =
+      type->behaviour.receive_batch(type->find_message(*first.input().message_number())->index, arguments);
+  const std::int64_t share_ns = (engine::steady_ns() - steady_ns) / std::ssize(taken);
+  if (items.size() == 1) status = first.outcome(status);
+  if (status != SHOAL_STATUS_OK) turn.set_error(first.error());
+  for (std::size_t i = 0; i < taken.size(); ++i) {
+    BlockingTurn& item = *taken[i];
+    item.call_start_ns = steady_ns;
+    item.call_end_ns = steady_ns + share_ns;
+    item.status = status;
+    if (status == SHOAL_STATUS_OK && arguments[i].status != SHOAL_STATUS_OK)
+      item.status = SHOAL_STATUS_UNDECODABLE;
+    item.effect_bytes = item.records.bytes() + item.outgoing.bytes();
+    if (item.status != SHOAL_STATUS_OK) item.turn.roll_back();
+  }
 }
 
 void BlockingTurn::clear() {

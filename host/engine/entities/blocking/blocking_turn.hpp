@@ -6,12 +6,15 @@
 // the entity's slot (the memory that holds the entity's object) and nothing else that belongs to the lane.
 // The turn's outputs stay in the turn's own buffers until the lane takes them. The outputs are limited to 16
 // MiB of Kafka records, 16 MiB of messages and 1,000 asks.
+//
+// A batch is a BlockingTurn that carries one BlockingTurn, called an item, for each of its inputs.
 
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "host/engine/counters/turn_watch.hpp"
 #include "host/engine/entities/attachment.hpp"
@@ -86,6 +89,9 @@ struct BlockingTurn {
   TypedSlot switches_to;
   WithoutState without_state = WithoutState::fail;
   std::shared_ptr<TurnCapture> capture;  // set if the entity is watched; the pool thread fills it in
+  // A batch's items, in which those of one entity are adjacent. They have an `input`, but no `call`.
+  std::vector<std::unique_ptr<BlockingTurn>> items;
+  shoal_bytes body{};  // that of an item's input
 
   // The pool thread sets the following members.
   BlockingEnd end = BlockingEnd::ran;
@@ -99,11 +105,16 @@ struct BlockingTurn {
   // The size of the turn's outputs. A turn with large outputs is freed instead of reused.
   std::size_t effect_bytes = 0;
 
+  // Whether the items of this batch return to their mailboxes. Requires: the batch has run.
+  bool repeats_items() const {
+    return status == SHOAL_STATUS_RETRY || (status != SHOAL_STATUS_OK && items.size() > 1);
+  }
   // Resets the turn for reuse.
   void clear();
 
  private:
   void run_calls(std::int64_t steady_ns, TurnWatch& watch);
+  void run_batch(std::int64_t wall_clock_ns, std::int64_t steady_ns);
   void last_turn(shoal_stop_reason reason, TurnWatch& watch);
 };
 

@@ -44,6 +44,10 @@ void report_call(const ShardContext& context, const Turn& turn, const Entity& en
   report(MessageBody{modules::MessageType::no_index, *context.policy.stop_message, null_bytes});
 }
 
+bool share_batch(const OwnedInput& first, const OwnedInput& next) {
+  return next->message_number() == first->message_number() && !next.runs_alone() && !next.is_skipped();
+}
+
 }  // namespace
 
 // The entity's own turns and its messages alternate, so that neither starves.
@@ -176,16 +180,9 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, const OwnedInput
   context_.begin(turn, *input);
   if (input.is_skipped())
     return InputSkips{context_, entities_, waiting_, life_.retries()}.reject(turn, entity);
-  // A reply was screened when it arrived, but its entity may be parked between two attempts.
-  if (context_.guard().screens() && (!input->is_for<OpenAsk>() || entities_.is_retrying(entity))) {
-    if (const auto reason = context_.guard().screen(turn); reason != DeadLetterReason::none) return {reason};
-  }
-  if (is_new) {
-    if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
-      return {reason};
-  } else if (input->message_number()) {
-    activity_.touch(turn, entity);
-  }
+  if (const auto reason = check_start(turn, entity, *input); reason != DeadLetterReason::none)
+    return {reason};
+  if (!is_new && input->message_number()) activity_.touch(turn, entity);
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
   visit_cause(context_, *input, [&](const auto& cause) {
     next->is_unhandled = missing_handler(context_.type_of(entity), cause) != nullptr;
@@ -196,6 +193,15 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, const OwnedInput
   next->input = input;
   life_.lend_to_pool(turn, entity, std::move(next));
   return {DeadLetterReason::none, true};
+}
+
+// A reply was screened when it arrived, but its entity may be parked between two attempts.
+DeadLetterReason PoolTurns::check_start(Turn& turn, const Entity& entity, const Input& input) const {
+  if (context_.guard().screens() && (!input.is_for<OpenAsk>() || entities_.is_retrying(entity))) {
+    if (const auto reason = context_.guard().screen(turn); reason != DeadLetterReason::none) return reason;
+  }
+  const bool is_new = !has_object(entities_.attachment_of(entity)->mode);
+  return is_new ? life_.check_new(turn, entity.id()) : DeadLetterReason::none;
 }
 
 TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
@@ -286,6 +292,115 @@ void PoolTurns::describe(std::string_view id, OnDescribed done) {
                       "the entity is busy, and too many requests for its state are queued: try again later"));
   }
   waiting_.add_own(*entity, std::move(done));
+}
+
+// --- Batches
+
+// Whatever is not batched here goes to `start`, which rejects a skipped input, or switches the entity first.
+std::optional<BatchKind> PoolTurns::next_batch(const Turn& turn, const EntityRef& ready) {
+  const Generations& generations = context_.generations();
+  if (!generations.are_two() && !generations.old_type().behaviour.takes_batches()) return std::nullopt;
+  if (queued(ready) == 0 || context_.blockers<Work::turn>().has_any(crash_gate)) return std::nullopt;
+  Attachment* attachment = life_.prepare_waiting(ready);
+  if (attachment == nullptr) return std::nullopt;
+  const OwnedInput& input = attachment->next_queue().front();
+  const auto message = input->message_number();
+  if (!message || input.is_skipped()) return std::nullopt;
+  Entity* entity = entities_.at(ready);
+  if (!has_object(attachment->mode)) {
+    entity = &life_.place(turn, *entity, message);
+  } else if (needs_switch(*entity, *input)) {
+    return std::nullopt;
+  }
+  const modules::EntityType& type = context_.type_of(*entity);
+  const modules::MessageType* known = type.find_message(*message);
+  const auto limits = known == nullptr ? shoal_batch_limits{} : type.behaviour.batch_limits(known->index);
+  if (limits.size_max == 0) return std::nullopt;
+  if (input.runs_alone() || context_.guard().splits_batches(turn.abi()->now_ns / ns_per_ms))
+    return BatchKind{entity->side(), *message};
+  return BatchKind{entity->side(), *message, limits.size_max, limits.wait_ms};
+}
+
+bool PoolTurns::is_batch_complete(const EntityRef& ready, const BatchKind& kind) const {
+  const std::list<OwnedInput>& queue = entities_.attachment_of(*entities_.at(ready))->next_queue();
+  return queue.size() >= kind.size_max ||
+         !std::ranges::all_of(queue, [&queue](const auto& next) { return share_batch(queue.front(), next); });
+}
+
+std::size_t PoolTurns::queued(const EntityRef& ready) const {
+  const Entity* entity = entities_.at(ready);
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  return attachment == nullptr || attachment->in_pool ? 0
+                                                      : attachment->waiting.size() + attachment->held.size();
+}
+
+std::optional<OwnedInput> PoolTurns::take_batched(const EntityRef& ready,
+                                                  const std::optional<OwnedInput>& first) {
+  const Entity& entity = *entities_.at(ready);
+  Attachment& attachment = *entities_.attachment_of(entity);
+  if (first &&
+      (!waiting_.has_next(entity, attachment) || !share_batch(*first, attachment.next_queue().front())))
+    return std::nullopt;
+  attachment.was_own = false;
+  return waiting_.take(attachment);
+}
+
+TurnResult PoolTurns::add_to_batch(Turn& turn, const EntityRef& ready, const OwnedInput& input,
+                                   BlockingTurn& batch) {
+  Entity& entity = *entities_.at(ready);
+  context_.begin(turn, *input);
+  if (const auto reason = check_start(turn, entity, *input); reason != DeadLetterReason::none)
+    return {reason};
+  turn.enter(SHOAL_PHASE_BATCH);
+  BlockingTurn& item = *batch.items.emplace_back(context_.blocking->make_for_batch());
+  item.input = input;
+  item.body = context_.body_of(*input).bytes;
+  if (input->message() != nullptr) item.deadline_ns = input->message()->deadline_ns();
+  life_.lend(turn, entity, item);
+  if (batch.items.size() == 1) {
+    batch.entity = item.entity;
+    batch.turn.begin(context_.id, {.content = OwnCall{SHOAL_PHASE_BATCH}});
+    batch.type = batch.turn.entity().type = item.type;
+  }
+  return {DeadLetterReason::none, true};
+}
+
+TurnResult PoolTurns::complete_item(Turn& turn, BlockingTurn& item, const BlockingTurn& batch,
+                                    const BlockingTurn* next) {
+  Entity& entity = *entities_.at(item.entity);
+  Attachment& attachment = *entities_.attachment_of(entity);
+  const bool is_last =
+      next == nullptr || next->entity.shard != item.entity.shard || next->entity.block != item.entity.block;
+  life_.take_from_pool(entity);
+  attachment.in_pool = !is_last;
+  context_.direct_outputs(turn);
+  turn.apply(item.turn);
+  if (batch.status != SHOAL_STATUS_OK) turn.set_error(batch.turn.error());
+  const bool is_retried = batch.status == SHOAL_STATUS_RETRY;
+  // The inputs of a failed batch are reported when they have run alone.
+  if (item.end == BlockingEnd::ran && (is_retried || !batch.repeats_items())) {
+    capture_batched(context_, turn, entity, item);
+    report_call(context_, turn, entity, item);
+  }
+  TurnResult result{DeadLetterReason::none, true};
+  if (!batch.repeats_items()) {
+    result = settle_item(turn, entity, item);
+  } else if (is_retried && is_last) {
+    life_.retries().schedule(turn, entity, *item.input, TurnRetries::Cause::handler);
+  } else {
+    if (!is_retried) item.input->isolate();
+    waiting_.put_back(attachment, *item.input);
+  }
+  if (turn.input().is_request()) context_.requests().settle(turn, result);
+  if (is_last) resume(item.entity);
+  return result;
+}
+
+TurnResult PoolTurns::settle_item(Turn& turn, Entity& entity, BlockingTurn& item) {
+  if (item.end != BlockingEnd::ran) return settle(turn, entity, item);
+  life_.retries().end(entity, *entities_.attachment_of(entity));
+  if (item.status != SHOAL_STATUS_OK) return life_.failed_in_batch(turn, entity, item.status);
+  return life_.received(turn, entity, item.status, false, **item.input);
 }
 
 }  // namespace shoal::engine

@@ -6,6 +6,8 @@
 //
 // An instance is owned by the shard and used only on the shard's lane.
 
+#include <cstddef>
+#include <optional>
 #include <string_view>
 
 #include "host/engine/entities/entity_life.hpp"
@@ -46,9 +48,28 @@ class PoolTurns {
   // entity.
   void describe(std::string_view id, OnDescribed done);
 
+  // --- Batches (see README.md)
+  // Returns the kind of batch that the entity's next input needs, or nullopt if it needs none or cannot run.
+  std::optional<BatchKind> next_batch(const Turn& turn, const EntityRef& ready);
+  // Whether waiting cannot add to the entity's part of a batch. Requires: `next_batch` has returned `kind`.
+  bool is_batch_complete(const EntityRef& ready, const BatchKind& kind) const;
+  // The number of inputs in the entity's mailbox; 0 if it is gone, or has a turn in flight.
+  std::size_t queued(const EntityRef& ready) const;
+  // Dequeues the entity's next input. If `first` is set, it does so only if both fit in one batch.
+  // Requires: `next_batch` has returned a kind, and only `add_to_batch` has been called since.
+  std::optional<OwnedInput> take_batched(const EntityRef& ready, const std::optional<OwnedInput>& first);
+  // Like `start`, but appends an item to `batch`.
+  TurnResult add_to_batch(Turn& turn, const EntityRef& ready, const OwnedInput& input, BlockingTurn& batch);
+  // Like `complete`, for an item of `batch`. If the batch repeats its items, they must come in reverse order.
+  // `next` is the item that the caller will complete next, or null.
+  TurnResult complete_item(Turn& turn, BlockingTurn& item, const BlockingTurn& batch,
+                           const BlockingTurn* next);
+
  private:
   TurnResult start_one(Turn& turn, Entity& entity, OwnTurn own);
   TurnResult settle(Turn& turn, Entity& entity, BlockingTurn& done);
+  TurnResult settle_item(Turn& turn, Entity& entity, BlockingTurn& item);
+  DeadLetterReason check_start(Turn& turn, const Entity& entity, const Input& input) const;
   void resume(const EntityRef& ended);
   TurnResult start_worker(Turn& turn, Entity& unplaced);
   void start_switch(Turn& turn, Entity& entity);

@@ -36,6 +36,7 @@ std::string why_suspended(std::string_view type) {
 void CrashGuard::follow(const CrashList& crashes, std::string_view member, const Generations& generations,
                         Progress progress) {
   is_held_ = is_suspended_ = halts_rollout_ = false;
+  splits_batches_until_ms_ = 0;
   refused_.clear();
   fallback_crashes_.clear();
   for (const Crash& crash : crashes.all()) {
@@ -62,6 +63,8 @@ void CrashGuard::follow(const CrashList& crashes, std::string_view member, const
         is_held_ = is_held_ || may_hold;
         halts_rollout_ = halts_rollout_ || !is_ending;
       }
+      if (crash.turn == whole_batch)
+        splits_batches_until_ms_ = std::max(splits_batches_until_ms_, crash.unix_ms + crash_window_ms);
       if (crash.shard != shard_) continue;
       if (crash.turn.cause == CrashCause::state && !crash.is_unparked) barred_.push_back(crash);
       if (!is_ending || progress != Progress::finished) add_effects(crash, crashes);

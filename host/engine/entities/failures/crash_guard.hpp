@@ -102,6 +102,8 @@ class CrashGuard {
     return !fallback_crashes_.empty() && (fallback_crashes_.size() >= crashes_to_suspend ||
                                           fallback_crashes_.contains(id.substr(0, crash_entity_bytes_max)));
   }
+  // Whether a batch has crashed a host lately. Inputs then run alone, so that the next crash names its cause.
+  bool splits_batches(std::int64_t unix_ms) const { return unix_ms < splits_batches_until_ms_; }
   // Whether a bar was lifted since the last call.
   bool take_lifted() { return std::exchange(has_lifted_, false); }
 
@@ -115,6 +117,7 @@ class CrashGuard {
   bool is_traced_ = false;
   bool halts_rollout_ = false;
   bool has_lifted_ = false;
+  std::int64_t splits_batches_until_ms_ = 0;
   TypeNumber type_;
   std::string type_name_;
   ShardId shard_;

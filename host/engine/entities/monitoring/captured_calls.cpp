@@ -66,4 +66,15 @@ void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity
   next.call = captured_call(*next.capture, next.turn, std::move(next.call));
 }
 
+void capture_batched(const ShardContext& context, Turn& turn, const Entity& entity,
+                     const BlockingTurn& item) {
+  const std::shared_ptr<TurnCapture> capture = begin_capture(context, turn, entity, turn.message());
+  if (!capture) return;
+  capture_cause(*capture, turn, context.body_of(**item.input));
+  capture->run(turn, *item.type, nullptr, [&item] { return item.status; });
+  capture->captured.shown.duration_ns = item.call_end_ns - item.call_start_ns;
+  capture->set_outcome(turn, item.status);
+  context.shared_state->watches.end(*capture);
+}
+
 }  // namespace shoal::engine

@@ -19,5 +19,7 @@ Handled handle_watched(const ShardContext& context, TurnReruns& reruns, Turn& tu
 
 // Gives `next` a capture if the entity is watched. PoolTurns ends that capture.
 void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity& entity, BlockingTurn& next);
+// Captures an input of a batch if its entity is watched. `turn` has the effects of `item`.
+void capture_batched(const ShardContext& context, Turn& turn, const Entity& entity, const BlockingTurn& item);
 
 }  // namespace shoal::engine

@@ -19,6 +19,8 @@ extern "C" {
 #define SHOAL_REPLY_TOKEN_BYTES_MAX 64u
 #define SHOAL_ROW_KEY_BYTES_MAX 1024u
 #define SHOAL_PARALLELISM_MAX 16384u
+#define SHOAL_BATCH_SIZE_MAX 10000u
+#define SHOAL_BATCH_WAIT_MS_MAX 1000u
 #define SHOAL_RETRY_FOR_MS_MAX 604800000u /* 7 days */
 
 /* The life-cycle phase of a call. abi/phases.h defines which effects each phase allows. */
@@ -32,7 +34,8 @@ enum {
   SHOAL_PHASE_REMINDER = 6,
   SHOAL_PHASE_STOP = 7,
   SHOAL_PHASE_APPLY = 8, /* inside `persist` and during recovery; allows no effects */
-  SHOAL_PHASE_ALARM = 9
+  SHOAL_PHASE_ALARM = 9,
+  SHOAL_PHASE_BATCH = 10 /* an item of `receive_batch` */
 };
 
 /* Whether watermarks cover a turn. A type is timed if it has `upstream`, or its sources have `time`. */
@@ -343,6 +346,20 @@ typedef struct shoal_event_type {
   uint32_t reserved;
 } shoal_event_type;
 
+/* When the host starts a batch of one message. Frozen. */
+typedef struct shoal_batch_limits {
+  uint32_t size_max; /* 1..SHOAL_BATCH_SIZE_MAX inputs; 0 if the message is not batched */
+  uint32_t wait_ms;  /* 0..SHOAL_BATCH_WAIT_MS_MAX: how long an input waits for the batch to fill */
+} shoal_batch_limits;
+
+/* One input of a batch. Frozen. */
+typedef struct shoal_batch_item {
+  const shoal_turn* turn; /* its own turn, in the phase BATCH */
+  shoal_bytes body;
+  shoal_status status; /* OK; the module sets UNDECODABLE for an item that it leaves out */
+  uint32_t reserved;
+} shoal_batch_item;
+
 typedef uint32_t shoal_execution;
 enum { SHOAL_EXECUTION_LANE = 0, SHOAL_EXECUTION_BLOCKING = 1 };
 
@@ -449,6 +466,14 @@ typedef struct shoal_entity_type {
    * in `decoded`, unless that is NULL. Optional. [any-thread] */
   shoal_status (*examine)(void* type, uint32_t message_index, shoal_bytes body, int64_t* time_ms,
                           const shoal_writer* id, const shoal_writer* error, shoal_decoded* decoded);
+
+  /* The next two fields are both set or both NULL. Only a blocking type may set them. */
+  const shoal_batch_limits* batch_limits; /* one for each of `messages` */
+  /* Handles 1 to `size_max` inputs of a batched message, instead of `receive`. They may be for different
+   * entities, which are not constructed for it. One entity's inputs are in order. OK applies the effects of
+   * all turns. Any other status discards them, and takes its reason from the first item's `set_error`: after
+   * RETRY the inputs come again later, and otherwise each comes again alone, and then fails like a turn. */
+  shoal_status (*receive_batch)(void* type, uint32_t message_index, shoal_batch_item* items, uint32_t count);
 } shoal_entity_type;
 
 /* The result of `get_factory("shoal.entity/1")`. */

@@ -15,17 +15,22 @@
 
 namespace shoal::detail {
 
-template <class... Messages>
-constexpr auto message_types(Types<Messages...>, const MessageEntry* entries, std::uint32_t shared_flags) {
+template <class Behaviour, class Message>
+concept AcceptsNull = BatchesTombstones<Behaviour, Message> ||
+                      (HandlesTombstones<Behaviour> && !HandlesBatch<Behaviour, Message>);
+
+template <class Behaviour, class... Messages>
+constexpr auto message_types(Types<Messages...>, const MessageEntry* entries) {
   std::array<shoal_message_type, sizeof...(Messages)> types{};
   const std::array<std::uint32_t, sizeof...(Messages)> own_flags{
+      (AcceptsNull<Behaviour, Messages> ? std::uint32_t{SHOAL_MESSAGE_TYPE_ACCEPTS_NULL} : 0) |
       (NamesEntity<Messages> ? std::uint32_t{SHOAL_MESSAGE_TYPE_NAMES_ENTITY} : 0) |
       (HasEventTime<Messages> ? std::uint32_t{SHOAL_MESSAGE_TYPE_HAS_TIME} : 0)...};
   const std::array<bool, sizeof...(Messages)> is_foreign{
       (Undecoded<Messages> || MsgpackDefined<Messages>)...};
   for (std::size_t i = 0; i < types.size(); ++i) {
     const shoal_codec codec = entries[i].codec->id;
-    types[i] = {sizeof(shoal_message_type), shared_flags | own_flags[i], entries[i].name, codec, 0};
+    types[i] = {sizeof(shoal_message_type), own_flags[i], entries[i].name, codec, 0};
     if (codec == SHOAL_CODEC_MSGPACK && !is_foreign[i]) types[i].flags |= SHOAL_MESSAGE_TYPE_EXACT_NUMBERS;
   }
   return types;

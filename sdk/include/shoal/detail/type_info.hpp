@@ -8,9 +8,15 @@
 #include <string>
 #include <string_view>
 
+#include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
 #include "shoal/detail/value_shape.hpp"
 #include "shoal/host.hpp"
+
+namespace shoal {
+class Continuation;
+class Reply;
+}  // namespace shoal
 
 namespace shoal::detail {
 
@@ -27,6 +33,26 @@ struct MessageEntry {
   ShapeOf body = nullptr;
   ShapeOf reply = nullptr;
   const void* reply_tag = nullptr;
+  shoal_batch_limits batch{};
+};
+
+// A message that the module's code sends with a typed call. The list is complete once the library is loaded,
+// because each entry is a static variable of a template. No constant could collect those.
+struct SentMessage;
+inline const SentMessage* sent_messages = nullptr;
+
+struct SentMessage {
+  SentMessage(std::string_view to, std::string_view message, const Codec* as, ShapeOf sent, ShapeOf expected)
+      : type(to), name(message), codec(as), body(sent), reply(expected), next(sent_messages) {
+    sent_messages = this;
+  }
+
+  std::string_view type;
+  std::string_view name;
+  const Codec* codec;
+  ShapeOf body;
+  ShapeOf reply;
+  const SentMessage* next;
 };
 
 struct DeclaredType {
@@ -43,15 +69,20 @@ struct EventEntry {
   std::uint32_t number = 0;   // event_number(name)
 };
 
-// Timers and reminders have separate continuation ids.
-enum class Wakeup : std::uint8_t { reminder, timer };
+// Each has its own continuation ids.
+enum class Wakeup : std::uint8_t { reminder, timer, reply };
 
-// The declared payload of a reminder or of a timer, which a host stores as a reminder.
+// The declared payload of a continuation that a host stores: that of a reminder, a timer or a typed ask.
 struct ReminderEntry {
   Wakeup kind = Wakeup::reminder;
   std::uint32_t id = 0;  // of the continuation
   ShapeOf payload = nullptr;
   const void* tag = nullptr;  // the payload's reply_tag
+  // The rest is set for a named handler (named_handlers.hpp).
+  std::string_view name = {};     // empty if the handler is declared with an id
+  const void* handler = nullptr;  // the type_tag of its ReplyHandler or ReminderHandler
+  void (*resume)(void* behaviour, Context&, const Continuation&, const Reply*) = nullptr;
+  bool is_const = false;
 };
 
 // Which optional hooks the behaviour has.
@@ -95,6 +126,9 @@ inline const Codec& codec_by_id(const TypeInfo& type, shoal_codec id) {
     if (message.codec->id == id) return *message.codec;
   }
   if (type.codec->id == id) return *type.codec;
+  for (const SentMessage* sent = sent_messages; sent != nullptr; sent = sent->next) {
+    if (sent->codec->id == id) return *sent->codec;
+  }
   throw DecodeError("no message of this type uses codec " + std::to_string(id) +
                     ": decode the body with shoal::decode<T>(codec, body)");
 }

@@ -277,6 +277,7 @@ class Kit {
   template <class To, class Sent>
   std::string encoded(const Sent& message) const {
     using Route = detail::Route<To, Sent>;
+    Route::check();
     require(Route::type == type_->name, "this kit does not run type " + std::string(Route::type));
     return encode(*Route::codec, message);
   }
@@ -349,7 +350,7 @@ class Kit {
   std::uint64_t random_state_;
   std::int64_t next_offset_ = 0;
   std::map<std::uint64_t, OpenAsk> asking_;  // by ask number
-  std::optional<BatchInputs> gathered_;  // set during `batch`
+  std::optional<BatchInputs> gathered_;      // set during `batch`
   std::map<std::string, AskQueue> ask_queues_;
   std::map<std::string, std::vector<Attempt>> retries_;  // a turn that threw Retry, and those behind it
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;

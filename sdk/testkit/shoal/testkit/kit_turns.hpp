@@ -6,6 +6,7 @@
 
 #include "shoal/detail/partitioners.hpp"
 #include "shoal/testkit/kit.hpp"
+#include "shoal/testkit/record_view.hpp"
 
 namespace shoal::testkit {
 
@@ -96,46 +97,8 @@ SHOAL_DETAIL_KIT TurnEnvironment Kit::environment_of(Incarnation* entity) {
   return environment;
 }
 
-// Presents a delivery as an ABI record. Valid for the duration of the turn.
-struct RecordView {
-  RecordView(const Delivery& delivery, TurnRecorder& recorder) : delivery_(&delivery) {
-    abi = {sizeof(shoal_record),
-           delivery.partition,
-           recorder.lend(delivery.topic),
-           delivery.offset,
-           abi_time(delivery.timestamp),
-           recorder.lend(delivery.key),
-           recorder.lend(delivery.body),
-           this,
-           &header,
-           recorder.lend(delivery.group),
-           {},
-           {},
-           0,
-           SHOAL_TIMING_NONE,
-           0,
-           0};
-  }
-  RecordView(const RecordView&) = delete;
-  RecordView& operator=(const RecordView&) = delete;
-
-  static shoal_status header(const shoal_record* record, std::uint32_t index, shoal_header* header) {
-    const Delivery& delivery = *static_cast<const RecordView*>(record->state)->delivery_;
-    if (index >= delivery.headers.size()) return SHOAL_STATUS_NOT_FOUND;
-    const HeaderData& data = delivery.headers[index];
-    *header = {detail::to_abi(data.name), detail::to_nullable_abi(data.value)};
-    return SHOAL_STATUS_OK;
-  }
-
-  shoal_record abi{};
-
- private:
-  const Delivery* delivery_;
-};
-
-SHOAL_DETAIL_KIT Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call,
-                               const Delivery* delivery) {
-  environments_.push_back(environment_of(&entity));
+SHOAL_DETAIL_KIT TurnRecorder& Kit::begin(Incarnation* entity, TurnStart start, const Delivery* delivery) {
+  environments_.push_back(environment_of(entity));
   if (delivery != nullptr) {
     start.ask_number = delivery->ask_number;
     start.traceparent = delivery->traceparent;
@@ -146,7 +109,12 @@ SHOAL_DETAIL_KIT Turn Kit::run(Incarnation& entity, TurnStart start, const Call&
     start.watermark = delivery->watermark;
   }
   recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
-  TurnRecorder& recorder = *recorders_.back();
+  return *recorders_.back();
+}
+
+SHOAL_DETAIL_KIT Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call,
+                               const Delivery* delivery) {
+  TurnRecorder& recorder = begin(&entity, std::move(start), delivery);
   std::optional<RecordView> record;
   if (delivery != nullptr && delivery->from_record) {
     record.emplace(*delivery, recorder);
@@ -296,6 +264,7 @@ SHOAL_DETAIL_KIT Turn Kit::repeat(std::string_view id) {
 }
 
 SHOAL_DETAIL_KIT Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
+  if (gathered_) return gather(id, delivery);
   const auto attempt = [this, id, delivery] {
     Turn turn = receive(id, delivery);
     if (delivery.receipt_number && !turn.stashed && turn.status != Status::retry)
@@ -306,6 +275,7 @@ SHOAL_DETAIL_KIT Turn Kit::deliver(const std::string& id, const Delivery& delive
 }
 
 SHOAL_DETAIL_KIT Turn Kit::receive(const std::string& id, const Delivery& delivery) {
+  if (batch_size_max(delivery) > 0) return run_batch({{id, delivery}}).front();
   if (auto failed = activate(id, &delivery)) {
     if (delivery.ask_number && failed->status != Status::retry) {
       failed->reply = ReplyData{failed->status, SHOAL_CODEC_BYTES, failed->error};

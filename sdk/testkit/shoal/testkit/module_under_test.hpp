@@ -99,6 +99,8 @@ inline void entity_type(const shoal_entity_type& type) {
     require(messages.insert(message.name).second, name + "message '" + message.name + "' is declared twice");
     numbered_messages.add(message.name, name + "messages");
   }
+  require((type.batch_limits == nullptr) == (type.receive_batch == nullptr),
+          name + "batch_limits and receive_batch disagree");
   require((type.event_count == 0) == (type.events == nullptr), name + "events and event_count disagree");
   require(type.event_count == 0 || type.apply != nullptr, name + "events without apply");
   std::set<std::string_view> events;

@@ -87,6 +87,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     shard_tables/tell_windows_test.cpp
     entities/timers/timer_queue_test.cpp
     messages/outbox_test.cpp
+    inputs/batches_test.cpp
     inputs/blocking_run_test.cpp
     shards/closing_shards_test.cpp
     inputs/due_turns_test.cpp
@@ -180,6 +181,7 @@ shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
            LINKS shoal_lanes shoal_module_fixtures)
 shoal_test(unit_host_lanes_read_ahead LABEL unit PRECOMPILED lane_tests
            SOURCES expiry_test.cpp large_shard_test.cpp read_ahead_test.cpp stored_keys_test.cpp
+                   ../features/type_jobs/lane/type_jobs_test.cpp
            LINKS shoal_lanes shoal_journal_sim)
 shoal_test(unit_host_lanes_watermarks LABEL unit PRECOMPILED lane_tests
            SOURCES ../features/event_time/lane/watermark_run_test.cpp

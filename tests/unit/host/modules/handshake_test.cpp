@@ -172,8 +172,27 @@ TEST_F(EntityTableTest, FactoryIsChecked) {
   EXPECT_THAT(refusal(), HasSubstr("entity types"));
 }
 
+TEST_F(EntityTableTest, BatchesAreChecked) {
+  std::array<shoal_batch_limits, 2> limits{{{0, 0}, {SHOAL_BATCH_SIZE_MAX, SHOAL_BATCH_WAIT_MS_MAX}}};
+  types_[0].batch_limits = limits.data();
+  types_[0].execution = SHOAL_EXECUTION_BLOCKING;
+  EXPECT_THAT(refusal(), HasSubstr("aircraft takes batches, so it needs"));
+  types_[0].receive_batch = [](auto...) -> shoal_status { return SHOAL_STATUS_OK; };
+  EXPECT_EQ(refusal(), "");
+  for (const shoal_batch_limits beyond : {shoal_batch_limits{10'001, 0}, shoal_batch_limits{1, 1'001}}) {
+    limits[1] = beyond;
+    EXPECT_THAT(refusal(), HasSubstr("message reset: a batch can have at most 10000 inputs"));
+  }
+  types_[0].execution = SHOAL_EXECUTION_LANE;
+  EXPECT_THAT(refusal(), HasSubstr("aircraft takes batches, so it needs"));
+  // What follows the table of an earlier SDK is not read.
+  types_[0].size = offsetof(shoal_entity_type, batch_limits);
+  factory_.type_count = 1;
+  EXPECT_EQ(refusal(), "");
+}
+
 TEST_F(EntityTableTest, SizesAreChecked) {
-  constexpr std::uint32_t whole = sizeof(shoal_entity_type);
+  constexpr std::uint32_t whole = offsetof(shoal_entity_type, batch_limits);  // as in the previous release
   for (const std::uint32_t size : {0U, whole - 8, whole + 1, ~0U}) {
     types_[0].size = types_[1].size = size;
     EXPECT_THAT(refusal(), HasSubstr("entity type 0: its size field is wrong")) << size;
