@@ -68,7 +68,9 @@ class Behaviour {
   }
 
   // The table of a module that was built with an earlier SDK ends before these fields.
-  bool takes_batches() const { return table_.size >= sizeof table_ && table_.receive_batch != nullptr; }
+  bool takes_batches() const {
+    return table_.size > offsetof(shoal_entity_type, receive_batch) && table_.receive_batch != nullptr;
+  }
   // `size_max` is 0 unless the message with this index is batched.
   shoal_batch_limits batch_limits(std::uint32_t message) const {
     return takes_batches() ? table_.batch_limits[message] : shoal_batch_limits{};

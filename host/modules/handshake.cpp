@@ -173,8 +173,8 @@ Result<void> check_older_versions(const shoal_entity_type& type, const std::stri
 }
 
 Result<void> check_batches(const shoal_entity_type& type, const std::string& of) {
-  if (type.size < sizeof type || (type.receive_batch == nullptr && type.batch_limits == nullptr))
-    return success();
+  if (type.size <= offsetof(shoal_entity_type, receive_batch)) return success();
+  if (type.receive_batch == nullptr && type.batch_limits == nullptr) return success();
   if (type.receive_batch == nullptr || type.batch_limits == nullptr ||
       type.execution != SHOAL_EXECUTION_BLOCKING) {
     return bad_table(fmt::format(

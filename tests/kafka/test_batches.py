@@ -20,7 +20,7 @@ from test_blocking import Gate
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
-from cluster_hosts import Member  # noqa: E402
+from cluster_hosts import Member
 
 MODULE = os.environ.get("SHOAL_BATCHES_MODULE", "")
 Row = collections.namedtuple("Row", "key value edition size")
