@@ -11,6 +11,8 @@ constexpr Version supported_version_min = 3;  // the previous release's highest
 constexpr Version supported_version_max = 4;
 
 constexpr Version sink_timestamps_version = 4;
+constexpr Version indexes_version = 4;
+constexpr Version erasure_deadline_version = 4;
 
 // The first release of each version from 1 on.
 constexpr std::array first_releases{"0.1.0", "0.2.0", "0.3.0", "0.4.0"};
@@ -29,10 +31,11 @@ Result<void> Build::check_can_open(Version version, std::string_view subject) co
 }
 
 const Build& this_build() {
-  static const Build build{SHOAL_VERSION,
-                           supported_version_min,
-                           supported_version_max,
-                           {{"sinks.timestamp", sink_timestamps_version}}};
+  static const Build build{
+      SHOAL_VERSION,
+      supported_version_min,
+      supported_version_max,
+      {{"sinks.timestamp", sink_timestamps_version}, {"types.indexes", indexes_version}, {"types.erase_within", erasure_deadline_version}}};
   return build;
 }
 

@@ -297,8 +297,14 @@ enum class AnnotationKind : std::uint8_t {
   receiver,
   lost_timer,
   resets,
-  horizon
+  horizon,
+  published,
+  remains
 };
+
+// A `published` annotation's value is `published_none` plus the tag of the next entity to publish.
+inline constexpr std::uint64_t published_none = 1;
+inline constexpr std::uint64_t published_all = published_none + (std::uint64_t{1} << 32);
 
 // Replaces the shard's annotation of that kind and name. The value 0 removes it.
 struct Annotation {
@@ -319,6 +325,12 @@ inline std::span<const std::string_view> erased_by(const RecordBody& body) {
   if (const auto* turn = std::get_if<TurnRecord>(&body)) return turn->effects.erased;
   if (const auto* states = std::get_if<States>(&body)) return states->effects.erased;
   return {};
+}
+
+// Returns the Unix time of the record's turns. Requires: it is a `turn` or a `state` record.
+inline std::int64_t time_ms_of(const RecordBody& body) {
+  const auto* turn = std::get_if<TurnRecord>(&body);
+  return (turn != nullptr ? turn->effects : std::get<States>(body).effects).now_ms;
 }
 
 // Returns the tells that the record's turns have sent.

@@ -317,7 +317,7 @@ namespace {
 Annotation read_annotation(FieldReader& reader) {
   const Annotation annotation{AnnotationKind{reader.number_of<std::uint8_t>()}, reader.text(),
                               reader.number()};
-  if (annotation.kind > AnnotationKind::horizon) reader.fail();
+  if (annotation.kind > AnnotationKind::remains) reader.fail();
   return annotation;
 }
 

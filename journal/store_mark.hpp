@@ -29,7 +29,9 @@ struct LogSummary {
   std::uint32_t state_version = 0;
   std::uint32_t earlier_state_version = 0;
   bool is_checkpointing = false;  // that checkpoint has not ended
-  bool has_no_erasures = false;   // no entity has been erased since it began
+  // The Unix times of the first erasures since it began, and before it if it has not ended; 0 for none.
+  std::int64_t erased_ms = 0;
+  std::int64_t earlier_erased_ms = 0;
   friend bool operator==(const LogSummary&, const LogSummary&) = default;
 };
 
@@ -53,6 +55,13 @@ struct RowCount {
   friend bool operator==(const RowCount&, const RowCount&) = default;
 };
 
+// Says what the stored indexes of the states' fields are good for.
+struct IndexMark {
+  std::uint64_t definition = 0;  // identifies the fields and the module; 0 if the store has no index
+  Sequence through{};            // the indexes reflect all changes up to this log record; 0 if incomplete
+  friend bool operator==(const IndexMark&, const IndexMark&) = default;
+};
+
 // A mark makes three guarantees. First, nothing that is stored is newer than the log record `committed`,
 // which this owner committed in this epoch. Second, the store covers one checkpoint: it has all entity
 // changes before `checkpoint_begin` and all snapshots up to `checkpoint_end`, or newer states. Without a
@@ -67,6 +76,7 @@ struct StoreMark {
   ResumePoint resume{};
   std::uint64_t state_count = 0;       // an estimate
   std::vector<RowCount> row_counts{};  // exact; counts of 0 are omitted
+  IndexMark index{};
   friend bool operator==(const StoreMark&, const StoreMark&) = default;
 };
 

@@ -90,6 +90,7 @@ shoal_library(shoal_command
     strategy_commands.cpp
     token_commands.cpp
     top_command.cpp
+    tell_many.cpp
     type_commands.cpp
     demo/demo_cluster.cpp
     demo/demo_command.cpp

@@ -66,6 +66,9 @@ struct Client {
     });
   }
 
+  // Makes the next call connect again. A copy of a Client needs that before another thread uses it.
+  void drop_connection() { connection_.reset(); }
+
   // With --format json, replaces the frame's text with the JSON document.
   Frame in_format(Frame text, const std::string& json) const;
 

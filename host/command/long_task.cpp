@@ -36,10 +36,8 @@ void LongTask::set_resume_advice(std::string advice) {
 }
 
 bool LongTask::pause_for_retry(const CallError& failure) {
-  const bool is_transient = (failure.http_status >= 502 && failure.http_status <= 504) ||
-                            (failure.code == ErrorCode::unreachable && has_answered_);
   if (!give_up_at_) give_up_at_ = Clock::now() + retry_period_;
-  if (!is_transient || Clock::now() >= *give_up_at_) return false;
+  if (!is_transient(failure, has_answered_) || Clock::now() >= *give_up_at_) return false;
   progress("retrying: " + failure.message);
   pause();
   return true;

@@ -36,6 +36,13 @@ class LongTask {
     return interrupted();
   }
 
+  // Whether `call` retries after this failure.
+  static bool is_transient(const CallError& failure, bool has_answered) {
+    return (failure.http_status >= 502 && failure.http_status <= 504) ||
+           (failure.code == ErrorCode::unreachable && has_answered);
+  }
+  // Consumes a stop signal, for a command that does not use `call`.
+  bool is_interrupted() const { return signals_.take(); }
   // Waits briefly before a request is repeated.
   void pause() const;
   // Reports `text` at most once a second, and not within the first second.

@@ -222,6 +222,7 @@ struct EntityType {
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::string erase_after = "never";      // "never", or the time without a change before erasure
   std::string erase_by = "input";         // or clock
+  std::string erase_within = "1d";        // "never", or the time for which the log may keep an erased entity
   std::optional<std::uint32_t> active_entities_max;
   std::string eviction = "tinylfu";  // lru or tinylfu
   std::string on_memory_pressure;    // keep or passivate; if empty, it depends on the type
@@ -248,6 +249,7 @@ struct EntityType {
   std::uint32_t blocking_warning_ms = 60'000;    // 0 disables the warning
   ModuleTable config;
   std::vector<std::string> upstream{};  // the timed types whose tells this type takes on event time
+  std::vector<std::string> indexes{};   // the indexed fields of the state, as paths with dots
 };
 
 enum class Start { committed, earliest, latest, time };

@@ -13,6 +13,7 @@
 #include "host/features/memory/memory_health.hpp"
 #include "host/features/repair/repair.hpp"
 #include "host/features/topic_replicas/replica_check.hpp"
+#include "host/features/type_jobs/type_jobs.hpp"
 
 namespace shoal::host {
 
@@ -52,6 +53,7 @@ void add_features(control::HostParts& host, const EarlyParts& early) {
   add_edits(host, std::bind_front(&control::EntityCalls::describe_type, &calls));
   add_resume(host, early.crashes.board());
   add_orphaned_rows(host);
+  add_type_jobs(host);
   add_blockages(host, letters);
   add_replica_check(host);
 }

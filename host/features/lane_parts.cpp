@@ -7,12 +7,15 @@
 #include "host/features/diagnostics/lane/bottlenecks.hpp"
 #include "host/features/event_time/lane/watermark_run.hpp"
 #include "host/features/expiry/lane/expiry_run.hpp"
+#include "host/features/inspection/lane/index_run.hpp"
 #include "host/features/inspection/lane/scan_run.hpp"
 #include "host/features/repair/lane/row_drops.hpp"
 #include "host/features/repair/lane/skip_run.hpp"
 #include "host/features/repair/lane/source_commands.hpp"
 #include "host/features/replicas/lane/replica_homes.hpp"
 #include "host/features/replicas/lane/replica_run.hpp"
+#include "host/features/type_jobs/lane/erasure_deadlines.hpp"
+#include "host/features/type_jobs/lane/state_publishing.hpp"
 
 namespace shoal::engine {
 
@@ -28,8 +31,11 @@ std::unique_ptr<Lane> make_lane(LaneOptions options) {
   lane->add_part<ReplicaHomes>({Round::after_records, Tick::after_gauges}, ctx, outflow, messages);
   lane->add_part<ReplicaRun>({Round::after_records, Tick::gauges}, ctx, outflow, sources, messages);
   lane->add_part<RolloutRun>({Round::after_records, Tick::after_writes}, ctx, outflow, blocking, read_aheads);
-  lane->add_part<ScanRun>({.round = Round::after_turns}, ctx, outflow);
+  lane->add_part<IndexRun>({Round::after_turns, Tick::after_writes}, ctx);
+  lane->add_part<ScanRun>({.round = Round::after_turns}, ctx, outflow, lane->part<IndexRun>());
   lane->add_part<RowDrops>({.round = Round::after_records}, ctx, outflow);
+  lane->add_part<StatePublishing>({Round::after_records, Tick::before_writes}, ctx, outflow);
+  lane->add_part<ErasureDeadlines>({.tick = Tick::before_writes}, ctx);
   lane->add_part<SkipRun>({.tick = Tick::gauges}, ctx, outflow, sources, messages.replies());
   lane->add_part<SourceCommands>({}, ctx, outflow, sources);
   lane->add_part<LaneGauges>({.tick = Tick::gauges}, ctx, outflow, sources, durable);

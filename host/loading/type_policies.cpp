@@ -8,6 +8,7 @@
 #include "host/engine/messages/lane_clock.hpp"
 #include "host/modules/stored_shapes.hpp"
 #include "journal/ids.hpp"
+#include "host/modules/state_fields.hpp"
 
 namespace shoal::control {
 
@@ -141,12 +142,25 @@ void read_memory_pressure(const config::Config& config, const config::EntityType
       from.on_memory_pressure.empty() ? is_stored && !must_run : from.on_memory_pressure == "passivate";
 }
 
+Result<void> read_indexes(const config::EntityType& from, const modules::EntityType& type,
+                          engine::TypePolicy& policy) {
+  for (const std::string& field : from.indexes) {
+    const Result<void> checked =
+        type.behaviour.describes() ? modules::check_field(type, field, modules::FieldUse::compared)
+                                   : error(ErrorCode::refused, "the type does not describe its state: remove the key");
+    if (!checked) return error(ErrorCode::bad_config, "types.{}.indexes: {}", type.name, checked.error().message);
+    if (std::ranges::count(policy.indexes, field) == 0) policy.indexes.push_back(field);
+  }
+  return success();
+}
+
 Result<engine::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
   engine::TypePolicy policy;
   policy.durability = from.durability;
   SHOAL_TRYV(check_rows(from, type));
   SHOAL_TRYV(check_durable(policy.durability, type));
+  SHOAL_TRYV(read_indexes(from, type, policy));
   policy.has_workers = from.has_workers();
   policy.is_flow = from.is_flow;
   policy.is_exactly_once = from.outputs == "exactly_once";
@@ -164,6 +178,10 @@ Result<engine::TypePolicy> read_policy(const config::EntityType& from, const mod
     SHOAL_TRY(unchanged, config::read_duration(from.erase_after, config::erase_after_max));
     policy.erase_after = unchanged;
     policy.erases_by_clock = from.erase_by == "clock";
+  }
+  if (from.erase_within != "never") {
+    SHOAL_TRY(limit, config::read_duration(from.erase_within, config::erase_after_max));
+    policy.erase_within = limit;
   }
   policy.eviction = from.eviction == "lru" ? engine::EvictionPolicy::lru : engine::EvictionPolicy::tinylfu;
   if (!from.stop_message.empty()) {

@@ -68,7 +68,11 @@ void put_resume_point(Sink& sink, const ResumePoint& point) {
   sink.put(point.log.repeated_bytes);
   sink.put(point.log.state_version);
   sink.put(point.log.earlier_state_version);
-  sink.put((point.log.is_checkpointing ? 1U : 0U) | (point.log.has_no_erasures ? 2U : 0U));
+  const bool has_erasures = point.log.erased_ms != 0 || point.log.earlier_erased_ms != 0;
+  sink.put((point.log.is_checkpointing ? 1U : 0U) | (has_erasures ? 4U : point.is_set() ? 2U : 0U));
+  if (!has_erasures) return;
+  put_signed(sink, point.log.erased_ms);
+  put_signed(sink, point.log.earlier_erased_ms);
 }
 
 ResumePoint read_resume_point(FieldReader& fields) {
@@ -84,7 +88,12 @@ ResumePoint read_resume_point(FieldReader& fields) {
   point.log.earlier_state_version = fields.number_of<std::uint32_t>();
   const std::uint64_t flags = fields.number();
   point.log.is_checkpointing = (flags & 1) != 0;
-  point.log.has_no_erasures = (flags & 2) != 0;
+  if ((flags & 4) != 0) {
+    point.log.erased_ms = fields.signed_number();
+    point.log.earlier_erased_ms = fields.signed_number();
+  } else if ((flags & 2) == 0 && point.is_set()) {
+    point.log.erased_ms = 1;  // release 0.3.0 does not say, so an erasure may be of any age
+  }
   return point;
 }
 
@@ -148,6 +157,9 @@ std::string mark_value(LogShard shard, const StoreMark& mark) {
       if (rows.collection) put_text(sink, *rows.collection);
       sink.put(rows.count);
     }
+    if (mark.index.definition == 0) return;
+    sink.put(mark.index.definition);
+    sink.put(mark.index.through.value);
   });
 }
 
@@ -186,6 +198,7 @@ std::optional<StoreMark> mark_of(LogShard shard, std::string_view value) {
     if (fields->number() != 0) rows.collection = fields->text();
     rows.count = fields->number();
   }
+  if (!fields->at_end()) mark.index = {fields->number(), Sequence(fields->number())};
   if (!fields->ok() || !fields->at_end()) return std::nullopt;
   return mark;
 }

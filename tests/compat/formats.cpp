@@ -140,6 +140,9 @@ void print_records() {
   sample("record.expiring", RecordBody{CheckpointPart{{}, {}, expiring}}, read, write_record);
   sample("record.resets", RecordBody{Annotation{AnnotationKind::resets, "", 2}}, read, write_record);
   sample("record.horizon", RecordBody{Annotation{AnnotationKind::horizon, "", 1'706}}, read, write_record);
+  sample("record.published", RecordBody{Annotation{AnnotationKind::published, "topic", 7}}, read,
+         write_record);
+  sample("record.remains", RecordBody{Annotation{AnnotationKind::remains, "", 1'707}}, read, write_record);
 }
 
 void print_floors() {

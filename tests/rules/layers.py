@@ -51,6 +51,7 @@ FEATURE_LAYERS = {
     "following": ("inspection",),
     "rehearsal": ("repair",),
     "repair": ("dead_letters",),
+    "type_jobs": ("inspection",),
 }
 # The subfolders of a feature, and what they may include instead of what the feature may. A lane must not
 # block, and routes run without a host in tests and fuzzers.

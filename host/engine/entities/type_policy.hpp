@@ -68,6 +68,8 @@ struct TypePolicy {
   // A durable entity is erased after this long without a change. With nullopt, entities never expire.
   std::optional<std::chrono::milliseconds> erase_after{};
   bool erases_by_clock = false;  // expiry does not wait for a backlog
+  // An erased entity leaves its shard's log within this time. With nullopt, it does at the next checkpoint.
+  std::optional<std::chrono::milliseconds> erase_within{};
   // The limit of active entities per shard, or nullopt for no limit.
   std::optional<std::uint32_t> active_max;
   EvictionPolicy eviction = EvictionPolicy::tinylfu;
@@ -96,6 +98,7 @@ struct TypePolicy {
   std::optional<MessageNumber> change_message{};
   // The sink to which a durable type emits its events or states; empty for none.
   std::string publish{};
+  std::vector<std::string> indexes{};  // the fields of the state that are indexed
   // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
   // Warn about a handler that runs longer; 0 disables the warning.

@@ -36,7 +36,6 @@ class Checkpoint {
   void claimed(const journal::Claimed& outcome);
   // Called for each log record or fragment of a recovery, with its encoded size.
   void replayed(const journal::RecordHeader& header, std::size_t bytes);
-  void replayed_erasure() { needs_.log.note_erasure(); }
   // Called when a recovery starts at a light checkpoint, with the `summary` of that time.
   void resume(const journal::LogSummary& summary);
   journal::LogSummary summary() const;

@@ -2,7 +2,7 @@
 // LogAppender appends a shard's log records to the log of the shard's lane; no other code does. It counts the
 // appended bytes, which decide when a checkpoint (a full copy of the shard's state) is due. It also tracks
 // the newest format version of the states and events in the log, and shows each new log record to the shard's
-// LastChanges.
+// LastChanges and ChangedIds.
 //
 // An instance is owned by the shard's journal and used only on that lane.
 
@@ -12,6 +12,7 @@
 #include <string_view>
 #include <variant>
 
+#include "host/engine/shard_log/changed_ids.hpp"
 #include "host/engine/shard_log/commit_schedule.hpp"
 #include "host/engine/shard_log/log_ownership.hpp"
 #include "host/engine/shard_tables/last_changes.hpp"
@@ -36,6 +37,9 @@ class LogAppender {
   LogAppender(journal::LaneLog* log, journal::LogShard shard, LogOwnership& ownership,
               LastChanges* last_changes = nullptr, const TurnLimit& limit = {})
       : log_(log), shard_(shard), ownership_(ownership), last_changes_(last_changes), limit_(limit) {}
+
+  // `changed` may be null, and must outlive this object.
+  void report_to(ChangedIds* changed) { changed_ids_ = changed; }
 
   journal::LogShard shard() const { return shard_; }
   CommitSchedule& schedule() { return schedule_; }
@@ -65,13 +69,20 @@ class LogAppender {
     new_bytes_ += write(body);
     for (const journal::TellBlock& block : journal::tells_sent_by(body))
       new_tell_bytes_ += block.tells.size();
-    if (!journal::erased_by(body).empty()) note_erasure();
+    if (!journal::erased_by(body).empty()) note_erasure(journal::time_ms_of(body));
     if (last_changes_ != nullptr) last_changes_->apply(body);
+    if (changed_ids_ != nullptr) changed_ids_->apply(body);
   }
   // Called for each erasure that is replayed or appended.
-  void note_erasure() { has_erasures_ = true; }
+  void note_erasure(std::int64_t unix_ms) {
+    if (erased_ms_ == 0) erased_ms_ = std::max<std::int64_t>(unix_ms, 1);
+  }
   // Whether an entity may have been erased since the latest checkpoint began.
-  bool has_erasures() const { return has_erasures_; }
+  bool has_erasures() const { return erased_ms_ > 0; }
+  // The Unix time of the first erasure whose entity's records a new owner would still read, or 0 for none.
+  std::int64_t erased_ms() const {
+    return earlier_erased_ms_ == 0 || is_checkpoint_committed() ? erased_ms_ : earlier_erased_ms_;
+  }
   // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
   // `can_append(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
@@ -95,14 +106,16 @@ class LogAppender {
     to.repeated_bytes = repeated_bytes_;
     to.state_version = state_version_;
     to.earlier_state_version = checkpoint_end_ == 0 ? earlier_state_version_ : 0;
-    to.has_no_erasures = !has_erasures_;
+    to.erased_ms = erased_ms_;
+    to.earlier_erased_ms = checkpoint_end_ == 0 ? earlier_erased_ms_ : 0;
   }
   void load(const journal::LogSummary& from) {
     new_bytes_ = from.new_bytes;
     repeated_bytes_ = from.repeated_bytes;
     state_version_ = from.state_version;
     earlier_state_version_ = from.earlier_state_version;
-    has_erasures_ = !from.has_no_erasures;
+    erased_ms_ = from.erased_ms;
+    earlier_erased_ms_ = from.earlier_erased_ms;
   }
 
   // Called for each log record that is replayed or appended.
@@ -118,20 +131,21 @@ class LogAppender {
   // The newest format version among the states and events that a new owner of the log would read, or 0 if
   // there are none. The result decreases when a checkpoint that contains only older versions is committed.
   std::uint32_t state_version() const {
-    const bool is_committed = checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
-    return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
+    return is_checkpoint_committed() ? state_version_ : std::max(state_version_, earlier_state_version_);
   }
   // Called before the first and after the last log record of a checkpoint, respectively.
   void checkpoint_begins() {
     earlier_state_version_ = state_version();
     state_version_ = 0;
+    earlier_erased_ms_ = erased_ms();
+    erased_ms_ = 0;
     checkpoint_end_ = 0;
-    has_erasures_ = false;
   }
   void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
   // Called when the shard loses ownership of its log, and with it the uncommitted log records.
   void revoke() {
     checkpoint_begins();
+    earlier_erased_ms_ = 0;
     reset_new_bytes();
   }
 
@@ -145,6 +159,9 @@ class LogAppender {
   void reset_repeated_bytes() { repeated_bytes_ = 0; }
 
  private:
+  bool is_checkpoint_committed() const {
+    return checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
+  }
   void note_state_version(std::uint32_t version) { state_version_ = std::max(state_version_, version); }
   std::size_t write(const journal::RecordBody& body) {
     const std::size_t bytes = journal::encoded_bytes(body);
@@ -174,6 +191,7 @@ class LogAppender {
   journal::LogShard shard_;
   LogOwnership& ownership_;
   LastChanges* last_changes_;
+  ChangedIds* changed_ids_ = nullptr;
   TurnLimit limit_;
   CommitSchedule schedule_;
   std::size_t new_bytes_ = 0;
@@ -184,7 +202,8 @@ class LogAppender {
   std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
   // The sequence number of that checkpoint's last log record; 0 until it ends.
   std::uint64_t checkpoint_end_ = 0;
-  bool has_erasures_ = false;
+  std::int64_t erased_ms_ = 0;          // the first erasure since the last checkpoint began
+  std::int64_t earlier_erased_ms_ = 0;  // the first one before that checkpoint
 };
 
 }  // namespace shoal::engine

@@ -46,15 +46,36 @@ shoal_status Publisher::publish_state(Turn& turn, const void* slot, const Durabl
   if (behaviour.save(slot, turn.durable()->bytes_max(), state_) != SHOAL_STATUS_OK) return SHOAL_STATUS_OK;
   const std::string_view saved(reinterpret_cast<const char*>(state_.data()), state_.size());
   if (!state.differs_from(state_hash(saved, behaviour.state_version()))) return SHOAL_STATUS_OK;
+  return emit_state(turn, stream, state.revision + 1);
+}
+
+shoal_status Publisher::publish_existing(Turn& turn, const void* slot, const DurableState& state,
+                                         Stream stream) {
+  state_.clear();
+  if (turn.entity().type->behaviour.save(slot, SIZE_MAX, state_) != SHOAL_STATUS_OK) {
+    turn.set_error("`save` failed");
+    return SHOAL_STATUS_FAILED;
+  }
+  const shoal_header mark = published_header("shoal-existing", "true");
+  return emit_state(turn, stream, state.revision, &mark);
+}
+
+// Emits `state_`.
+shoal_status Publisher::emit_state(Turn& turn, Stream stream, std::uint64_t revision,
+                                   const shoal_header* mark) const {
+  const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   const fmt::format_int version(behaviour.state_version());
-  if (stream == Stream::states)
-    return emit(turn, to_bytes(saved), behaviour.state_codec(),
-                std::array{published_header("shoal-version", version)});
-  const fmt::format_int revision(state.revision + 1);
-  const std::array headers{published_header("shoal-event", "$state"),
-                           published_header("shoal-version", version),
-                           published_header("shoal-revision", revision)};
-  return emit(turn, to_bytes(saved), behaviour.state_codec(), headers);
+  const fmt::format_int number(revision);
+  std::array<shoal_header, 4> headers{};
+  std::size_t count = 0;
+  if (stream == Stream::events) headers[count++] = published_header("shoal-event", "$state");
+  headers[count++] = published_header("shoal-version", version);
+  if (stream == Stream::events) headers[count++] = published_header("shoal-revision", number);
+  if (mark != nullptr) headers[count++] = *mark;
+  // An empty vector's null pointer would make the record a tombstone.
+  const std::string_view saved =
+      state_.empty() ? "" : std::string_view(reinterpret_cast<const char*>(state_.data()), state_.size());
+  return emit(turn, to_bytes(saved), behaviour.state_codec(), std::span(headers).first(count));
 }
 
 shoal_status Publisher::publish_erasure(Turn& turn) const {

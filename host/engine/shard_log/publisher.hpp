@@ -12,10 +12,13 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/version.hpp"
 #include "host/engine/shard_log/recorder.hpp"
 #include "host/engine/turns/turn.hpp"
 
 namespace shoal::engine {
+
+inline constexpr cluster::Version published_states_version = 4;  // adds the annotation `published`
 
 // Each function returns OK, or the status of the failed emit, with the reason set as the turn's error. The
 // record's key is the id of the turn's entity.
@@ -29,10 +32,14 @@ class Publisher {
   // `$state`.
   enum class Stream : std::uint8_t { states, events };
   shoal_status publish_state(Turn& turn, const void* slot, const DurableState& state, Stream stream);
+  // Like `publish_state`, for a state that has not changed.
+  shoal_status publish_existing(Turn& turn, const void* slot, const DurableState& state, Stream stream);
   // Emits a tombstone, so that a compacted topic forgets the entity, too.
   shoal_status publish_erasure(Turn& turn) const;
 
  private:
+  shoal_status emit_state(Turn& turn, Stream stream, std::uint64_t revision,
+                          const shoal_header* mark = nullptr) const;
   shoal_status emit(Turn& turn, shoal_bytes value, shoal_codec codec,
                     std::span<const shoal_header> headers) const;
 

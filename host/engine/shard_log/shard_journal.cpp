@@ -49,6 +49,8 @@ ShardJournal::ShardJournal(Options options)
                      [this](const Turn& turn) { add_part(turn); }}),
       checkpoint_({appender_, ownership_, tables_}, options_.checkpoint_bytes) {
   schedule().intervals = options_.intervals;
+  if (options_.changed_id_bytes_max > 0) changed_ids_ = std::make_unique<ChangedIds>(options_.changed_id_bytes_max);
+  appender_.report_to(changed_ids_.get());
   if (options_.drops_letters) tables_.emits.drop_oldest_letters();
 }
 
@@ -106,6 +108,7 @@ void ShardJournal::replay(const journal::RecordHeader& header, const journal::Ef
   for (const journal::Emit& emit : effects.emits) tables_.emits.replay({header.sequence, index++}, emit);
   for (const journal::TellBlock& block : effects.tells) tables_.tells.windows().replay(block);
   for (const std::string_view id : effects.erased) {
+    appender_.note_erasure(effects.now_ms);
     tables_.reminders.erase(id);
     tables_.rows.erase(id);
     tables_.keys.erase_replies(id);
@@ -179,6 +182,18 @@ void ShardJournal::recovered() {
   tables_.transactions.recovered();
   tables_.reminders.set_watermark(tables_.watermarks.input_ms());
   tables_.update_horizon();
+  if (!publisher_) {
+    forget_published();
+  } else if (ownership_.was_empty() && !options_.takes_events &&
+             cluster::active_version() >= published_states_version) {
+    annotations().set({Annotations::Kind::published, {}, journal::published_all});
+  }
+  tables_.annotated.append_changes();
+}
+
+void ShardJournal::forget_published() {
+  for (const auto& [topic, progress] : Annotations::Values(annotations().of(Annotations::Kind::published)))
+    annotations().set({Annotations::Kind::published, topic, 0});
 }
 
 void ShardJournal::revoke() {
@@ -196,6 +211,7 @@ void ShardJournal::clear_parts() {
   recorder_->drop_staged_states();
   checkpoint_.revoke();
   feed_.reset();
+  if (changed_ids_) changed_ids_->clear();
 }
 
 void ShardJournal::close(std::int64_t now_ns) {
@@ -412,14 +428,30 @@ Result<void> ShardJournal::stage_erasure(Turn& turn, std::string_view id, std::i
   turn.set_tag(begin(turn));
   if (publisher_ && publisher_->publish_erasure(turn) != SHOAL_STATUS_OK)
     return error(ErrorCode::overloaded, turn.error());
-  if (turn.emits() > 0) next_.add_effect_bytes(turn.bytes_emitted() + effects_bytes_beside);
-  next_.add_emits(turn);
-  add_part(turn);
-  turn.sent_is_recorded();
+  stage_emits(turn);
   next_.add_erasure(id);
   tables_.keys.erase_replies(id);
   forget(id);
   return success();
+}
+
+Result<void> ShardJournal::stage_existing(Turn& turn, const void* slot, const DurableState& state) {
+  using enum Publisher::Stream;
+  const shoal_status status =
+      publisher_->publish_existing(turn, slot, state, options_.takes_events ? events : states);
+  if (status != SHOAL_STATUS_OK)
+    return error(status == SHOAL_STATUS_OVERLOADED ? ErrorCode::unavailable : ErrorCode::refused,
+                 turn.error());
+  stage_emits(turn);
+  return success();
+}
+
+// Stages a turn that has no other effects than its emits.
+void ShardJournal::stage_emits(Turn& turn) {
+  if (turn.emits() > 0) next_.add_effect_bytes(turn.bytes_emitted() + effects_bytes_beside);
+  next_.add_emits(turn);
+  add_part(turn);
+  turn.sent_is_recorded();
 }
 
 // Called when the entity's erasure is staged or appended.

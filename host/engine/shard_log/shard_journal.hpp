@@ -83,6 +83,7 @@ class ShardJournal {
     std::size_t feed_bytes_max = 0;  // the shard's share of `replica_mib`; 0 unless the type is replicated
     StateRecorder::Keeps keeps = StateRecorder::Keeps::staged_states;
     EdgeCounters* edges = nullptr;  // may be null
+    std::size_t changed_id_bytes_max = 0;  // see ChangedIds; 0 unless the shard has indexes
   };
 
   explicit ShardJournal(Options options);
@@ -124,6 +125,8 @@ class ShardJournal {
   const ShardWatermarks& watermarks() const { return tables_.watermarks; }
   // Null unless the type's entities expire.
   LastChanges* last_changes() const { return last_changes_.get(); }
+  // Null unless the shard has indexes.
+  ChangedIds* changed_ids() const { return changed_ids_.get(); }
   // Null unless the type is replicated and the shard has claimed its log.
   ChangeFeed* feed() const { return feed_.get(); }
 
@@ -188,6 +191,7 @@ class ShardJournal {
       continuous_->replay(stored, bytes);
     }
     ownership_.read(stored.header.sequence);
+    if (changed_ids_) changed_ids_->read(stored.header.sequence);
     checkpoint_.replayed(stored.header, bytes);
   }
   // Called after that for each whole log record.
@@ -196,6 +200,7 @@ class ShardJournal {
     ownership_.replayed(record.header.kind);
     if (options_.remembers) tables_.remembered.replay(record.body);
     if (last_changes_) last_changes_->apply(record.body);
+    if (changed_ids_) changed_ids_->replay(record);
   }
   // Replays the consumed offsets, the emits, the rows and the reminders in a log record.
   void replay(const journal::RecordHeader& header, const journal::Effects& effects);
@@ -273,6 +278,11 @@ class ShardJournal {
   // with overloaded if the erasure cannot be published.
   // Requires: `is_open()`, and `flush` is called before the first erasure and after the last.
   Result<void> stage_erasure(Turn& turn, std::string_view id, std::int64_t now_ns);
+  // Stages the record of an entity's unchanged state for the type's `publish` sink. Fails with `unavailable`
+  // while the outputs are full. Requires: the type publishes, and `flush` is called as for `stage_erasure`.
+  Result<void> stage_existing(Turn& turn, const void* slot, const DurableState& state);
+  // Removes the annotations that say how many of the existing states are published.
+  void forget_published();
   // Appends whatever is staged.
   void flush();
   // Appends a record that makes the partition continue at `to`, even if the log covers later offsets.
@@ -348,6 +358,7 @@ class ShardJournal {
   bool joins_earlier_part(const Turn& turn);
   shoal_status publish(Turn& turn, const void* slot, const DurableState& state);
   shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);
+  void stage_emits(Turn& turn);
   void forget(std::string_view id);
   void clear_parts();
   bool has_stored(const journal::Reminder& item);
@@ -362,6 +373,7 @@ class ShardJournal {
       options_.expires ? std::make_unique<LastChanges>(options_.remembers ? LastChanges::Starts::remembered
                                                                           : LastChanges::Starts::ignored)
                        : nullptr;
+  std::unique_ptr<ChangedIds> changed_ids_;
   LogAppender appender_;
   journal::RecordJoiner joiner_;
   HeldOutputs::Queue held_;

@@ -97,6 +97,33 @@ class Erase(unittest.TestCase):
         self.assertEqual(["r0"], self.rows(host.start_ready()))
         host.wait(lambda: host.get("/v1/entities/row/r1")[0] == 404, "the row stays erased")
 
+    def test_an_erased_entity_leaves_history_and_exports_on_command_and_in_time(self):
+        def is_exported(name):
+            folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "export"
+            code, text = host.run_with_configuration("journal", "export", str(folder))
+            self.assertEqual(0, code, text)
+            return any(name in file.read_bytes() for file in folder.rglob("*") if file.is_file())
+
+        def has_history(name):
+            return host.get(f"/v1/entities/row/{name}/history")[0] != 404
+
+        host = self.start_host({"shards": 3})
+        for name in ("by-command", "in-time", "retained"):
+            self.assertEqual(204, host.ask("row", name, "put", {"value": "secret"})[0])
+        self.assertEqual(0, host.shoal("entity", "erase", "row", "by-command")[0])
+        self.assertTrue(has_history("by-command") and is_exported(b"by-command"))
+        self.assertEqual((0, "purged\n"), host.shoal("type", "purge", "row")[:2])
+        self.assertFalse(has_history("by-command") or is_exported(b"by-command"))
+        self.assertIn("HTTP 404", host.shoal("type", "purge", "column")[2])
+        self.assertEqual(404, host.request("POST", "/v1/shards/row/3/purge", {})[0])
+
+        host.kill()
+        with unittest.mock.patch.dict(os.environ, SHOAL_TYPES__ROW__ERASE_WITHIN="1s"):
+            host.start_ready()
+        self.assertEqual(204, host.ask("row", "in-time", "erase")[0])
+        host.wait(lambda: not has_history("in-time"), "the deadline is kept")
+        self.assertEqual((False, True), (is_exported(b"in-time"), is_exported(b"retained")))
+
     def test_tombstones_make_a_topic_a_table(self):
         bootstrap = self.start_broker()
         changes = [("a", "1"), ("b", "1"), ("a", None), ("b", None), ("b", "2"), ("c", "1"), ("never", None)]

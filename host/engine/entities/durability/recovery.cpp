@@ -147,7 +147,6 @@ void Recovery::replay_snapshot(journal::StoredState state) {
 // the successor's whole history.
 void Recovery::replay_erasure(std::string_view id, const journal::Record& record) {
   const std::uint64_t hash = hash_of(id);
-  if (!context_.is_open()) context_.journal->checkpoint().replayed_erasure();
   if (states_.is_in_stored_checkpoint(record)) return states_.ledger().note_not_in_store(id);
   if (context_.is_open() && !reloads_.includes(id)) return;
   if (context_.is_open()) {

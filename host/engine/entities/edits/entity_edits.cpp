@@ -188,6 +188,38 @@ std::size_t EntityEdits::erase_rows(Turn& turn, const std::string& id, std::stri
   return count;
 }
 
+Result<void> EntityEdits::publish(Turn& turn, const std::string& id) {
+  const WatchedTurn watch = needs_.context.watched(id);
+  const WatchedState access = needs_.context.watched_state(id);
+  needs_.context.begin(turn, {id});
+  Result<void> staged = stage_existing(turn, id);
+  turn.roll_back();  // whatever has not been recorded
+  turn.begin();      // the turn must not keep a view of the id
+  return staged;
+}
+
+Result<void> EntityEdits::stage_existing(Turn& turn, const std::string& id) {
+  SHOAL_TRY(entity, find_editable(id));
+  ShardJournal& journal = *needs_.context.journal;
+  turn.entity().type = &type_for(entity, id);
+  if (entity != nullptr && needs_.entities.is_made(*entity)) {
+    const DurableState& state = ShardEntities::durable(*entity);
+    return state.revision == 0 ? success()
+                               : journal.stage_existing(turn, ShardEntities::slot(*entity), state);
+  }
+  journal::StatesRead stored;
+  auto read = needs_.states.read_now(id, hash_of(id));
+  stored.states.emplace_back(id,
+                             read ? std::make_shared<const journal::ReadState>(std::move(*read)) : nullptr);
+  ConstructorTurn constructor(needs_.context, turn, id);
+  TemporaryObject inactive(*turn.entity().type);
+  SHOAL_TRY(current, load_inactive(constructor.get(), entity, stored, inactive));
+  if (journal.store().has_failed()) return error(ErrorCode::unavailable, std::string(why_store_failed));
+  if (current.durable.revision == 0) return success();
+  if (current.former.object == nullptr) return error(ErrorCode::refused, "its state cannot be read");
+  return journal.stage_existing(turn, current.former.object, current.durable);
+}
+
 Result<EditDraft> EntityEdits::edit_row(Turn& turn, const Edit& edit, const EditOptions& options) {
   turn.entity().type = &type_for(needs_.entities.find(edit.id, hash_of(edit.id)), edit.id);
   SHOAL_TRY(draft, draft_row(turn, edit, options));

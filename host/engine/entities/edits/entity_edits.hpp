@@ -55,6 +55,10 @@ class EntityEdits {
   // Erases up to `count_max` of the entity's rows whose keys begin with `prefix`, and returns their number.
   // Requires: the shard is durable and in service.
   std::size_t erase_rows(Turn& turn, const std::string& id, std::string_view prefix, std::size_t count_max);
+  // Emits the entity's current state, if it has one, to the type's `publish` sink. May wait for the state
+  // store. Fails with `unavailable` if another attempt may succeed soon. Requires: as for
+  // ShardJournal::stage_existing, and the shard is in service.
+  Result<void> publish(Turn& turn, const std::string& id);
 
  private:
   struct Fetch {
@@ -77,6 +81,7 @@ class EntityEdits {
                                  const management::EditOptions& options, const journal::StatesRead& stored);
   Result<Stored> load_inactive(Turn& constructor, const Entity* entity, const journal::StatesRead& stored,
                                TemporaryObject& into) const;
+  Result<void> stage_existing(Turn& turn, const std::string& id);
   void install(Turn& constructor, Entity* entity, const journal::ReadState& state);
 
   Needs needs_;

@@ -117,6 +117,12 @@ class LedgerMover {
           return;  // the new logs have no expired rows
         if (annotation.kind == parked)
           return additions_.add({type_, layout_.home(annotation.name)}, annotation);
+        // A new shard gets entities from all former ones, so it starts over unless they have all finished.
+        if (annotation.kind == published && !std::ranges::all_of(former_, [&](const ShardLedgers* other) {
+              return other->annotations.value(published, annotation.name) == journal::published_all;
+            }))
+          annotation.value = journal::published_none;
+        if (annotation.kind == remains) annotation.value = std::max(annotation.value, of_type.value(remains));
         if (annotation.kind == reordered) annotation.value += of_type.value(reordered);
         of_type.replay(annotation);
       });

@@ -115,6 +115,7 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.clock = {
         now, now, [](void* test, std::chrono::milliseconds) { static_cast<ReadAheadTest*>(test)->serve(); },
         this};
+    if (adjust_lane_) adjust_lane_(host, options);
     auto lane = engine::make_lane(std::move(options));
     std::unique_ptr<journal::LaneLog> log = GetParam().is_kafka ? make_kafka_log(host) : make_file_log(host);
     host.logs.push_back(log.get());
@@ -249,6 +250,7 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     policy.durability = GetParam().durability;
     return policy;
   }();
+  std::function<void(Host&, Lane::Options&)> adjust_lane_;
   std::size_t checkpoint_bytes_ = SIZE_MAX / 16;
   std::optional<std::size_t> light_checkpoint_bytes_;
   std::int64_t now_ns_ = 1'000 * ns_per_ms;
