@@ -15,7 +15,7 @@ shoal_library(shoal_deployment_core
     trial.cpp
   LINKS shoal_codec)
 
-shoal_library(shoal_stored_shapes SOURCES shape_catalog.cpp shape_comparison.cpp
+shoal_library(shoal_stored_shapes SOURCES shape_catalog.cpp shape_comparison.cpp typed_messages.cpp
   LINKS shoal_config shoal_module_input)
 
 shoal_library(shoal_deployment SOURCES disk_store.cpp

@@ -29,7 +29,7 @@ constexpr Remedies cpp_remedies{"write (member, \"{0}\") in SHOAL_FIELDS",
                                 "keep the former struct in .state<Former>(codec), and add migrate",
                                 "name the former type after the new one, as in Map<Key, Value, Former>, and "
                                 "add migrate",
-                                "give the new payload another id"};
+                                "give the new payload another name or id, and keep the former handler"};
 constexpr Remedies python_remedies{
     "declare it with shoal.field(name=\"{0}\")",
     "list it in removed=[\"{0}\"] on an entity, or in __removed__ in another class",
@@ -221,6 +221,12 @@ std::string absence(const StoredValue& stored, const TypeShapes& reader, Reader 
         "lacks the on_reminder method with the id {}: if it was renamed, declare it with "
         "@shoal.on_reminder(name=FORMER); otherwise keep it while any are pending",
         stored.name);
+  if (stored.role == Role::reminder &&
+      (stored.name.starts_with("reply_") || stored.name.starts_with("named_")))
+    return fmt::format(
+        "lacks the handler of {}: if it was renamed, declare it under its former name; otherwise keep it "
+        "while any are pending",
+        subject_of(stored));
   if (stored.role != Role::rows) return "";
   return fmt::format(
       "lacks the collection '{0}': if it was renamed, keep its stored name; otherwise give a consent, and "
@@ -268,9 +274,10 @@ std::string subject_of(const StoredValue& stored) {
   if (stored.role == Role::state) return "its states";
   if (stored.role == Role::rows) return fmt::format("the rows of the collection '{}'", stored.name);
   if (stored.role == Role::event) return fmt::format("the events '{}'", stored.name);
-  constexpr std::string_view timer_prefix = "timer_";
-  if (stored.name.starts_with(timer_prefix))
-    return fmt::format("the timers with the id {}", stored.name.substr(timer_prefix.size()));
+  const std::string name = stored.name.substr(stored.name.find('_') + 1);
+  if (stored.name.starts_with("timer_")) return fmt::format("the timers with the id {}", name);
+  if (stored.name.starts_with("reply_")) return fmt::format("the asks for '{}'", name);
+  if (stored.name.starts_with("named_")) return fmt::format("the reminders '{}'", name);
   return fmt::format("the reminders with the id {}", stored.name);
 }
 

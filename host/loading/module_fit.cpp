@@ -1,11 +1,14 @@
 #include "host/loading/module_fit.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "host/config/type_settings.hpp"
 #include "host/loading/type_policies.hpp"
+#include "host/modules/stored_shapes.hpp"
 #include "host/modules/type_state.hpp"
 #include "host/sources/source_message.hpp"
 #include "shoal/json.hpp"
@@ -56,6 +59,11 @@ deployment::Signature signature_of(const modules::Registry::Begun& begun) {
     deployment::Signature::Type& shown = signature.types[type->name] = signature_of(*type);
     shown.sinks = std::move(declared.sinks[type->name]);
   }
+  const auto shapes = modules::read_stored_shapes(signature.stored_shapes).value_or(modules::StoredShapes{});
+  for (const modules::StoredShapes::Value& value : shapes.values) {
+    if (value.role == "named-only" && signature.types.contains(value.type))
+      signature.types[value.type].handlers.erase(value.name);
+  }
   return signature;
 }
 
@@ -94,6 +102,27 @@ std::vector<MissingSink> missing_sinks(const config::Config& config, const deplo
     }
   }
   return missing;
+}
+
+void add_fit_warnings(const config::Config& config, const std::vector<RunningGeneration>& all,
+                      std::vector<management::HealthIssue>& warnings) {
+  for (const RunningGeneration& one : all) {
+    for (const auto& [type, sink] : missing_sinks(config, *one.signature)) {
+      warnings.push_back({.code = "sink_missing",
+                          .cause = fmt::format("type {} of module {} {} emits to sink '{}'", type, one.module,
+                                               one.generation->version(), sink)});
+    }
+    for (const std::string& metric : one.generation->overflowed_metrics())
+      warnings.push_back({.code = "metric_overflow", .cause = metric + " of module " + one.module});
+  }
+  const bool knows_all_types = std::ranges::all_of(config.modules, [&](const config::Module& module) {
+    return std::ranges::count(all, module.name, &RunningGeneration::module) > 0;
+  });
+  const std::vector<deployment::Correspondent> correspondents(all.begin(), all.end());
+  for (const deployment::MessageMismatch& mismatch : message_mismatches(correspondents)) {
+    if (mismatch.receiver != nullptr || knows_all_types)
+      warnings.push_back({.code = "message_mismatch", .cause = mismatch.text});
+  }
 }
 
 Result<void> check_canary(const config::Config& current, const config::Config& next,

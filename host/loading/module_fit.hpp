@@ -4,8 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "host/api/health_issue.hpp"
 #include "host/config/config.hpp"
 #include "host/deployment/differences.hpp"
+#include "host/deployment/typed_messages.hpp"
 #include "host/modules/registry.hpp"
 
 namespace shoal::control {
@@ -29,6 +31,15 @@ struct MissingSink {
 
 // The sinks that the generation's started types declare, and the application lacks.
 std::vector<MissingSink> missing_sinks(const config::Config& config, const deployment::Signature& signature);
+
+struct RunningGeneration : deployment::Correspondent {
+  const modules::Generation* generation = nullptr;
+};
+
+// Reports missing sinks, metrics with too many series, and messages that do not match their receivers.
+void add_fit_warnings(const config::Config& config, const std::vector<RunningGeneration>& all,
+                      std::vector<management::HealthIssue>& warnings);
+
 // At a canary's share, a type runs both generations with the same settings.
 Result<void> check_canary(const config::Config& current, const config::Config& next,
                           const modules::Registry::Begun& old_one);

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "host/engine/turns/crash_report.hpp"
-#include "host/deployment/typed_messages.hpp"
 #include "host/loading/module_fit.hpp"
 #include "host/loading/module_info.hpp"
 #include "host/loading/restart_advice.hpp"
@@ -410,25 +409,12 @@ void ModuleRuntime::add_issues(management::Check& issues) const {
 
 void ModuleRuntime::add_warnings(const config::Config& config,
                                  std::vector<management::HealthIssue>& warnings) const {
-  std::vector<deployment::Correspondent> all;
-  for (const Loaded& loaded : loaded_) {
-    if (loaded.is_standby) continue;
-    all.push_back({loaded.module, &loaded.signature, &loaded.shapes});
-    for (const auto& [type, sink] : missing_sinks(config, loaded.signature)) {
-      warnings.push_back({.code = "sink_missing",
-                          .cause = fmt::format("type {} of module {} {} emits to sink '{}'", type,
-                                               loaded.module, loaded.begun.generation->version(), sink)});
-    }
-    for (const std::string& metric : loaded.begun.generation->overflowed_metrics())
-      warnings.push_back({.code = "metric_overflow", .cause = metric + " of module " + loaded.module});
+  std::vector<RunningGeneration> all;
+  for (const Loaded& one : loaded_) {
+    if (!one.is_standby)
+      all.push_back({{one.module, &one.signature, &one.shapes}, one.begun.generation.get()});
   }
-  const bool knows_all_types = std::ranges::all_of(config.modules, [&](const config::Module& module) {
-    return std::ranges::count(all, module.name, &deployment::Correspondent::module) > 0;
-  });
-  for (const deployment::MessageMismatch& mismatch : message_mismatches(all)) {
-    if (mismatch.receiver != nullptr || knows_all_types)
-      warnings.push_back({.code = "message_mismatch", .cause = mismatch.text});
-  }
+  add_fit_warnings(config, all, warnings);
 }
 
 // No new reference to a retired generation can be created, so its use count never increases.

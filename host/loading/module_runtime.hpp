@@ -27,6 +27,7 @@
 #include "host/loading/module_files.hpp"
 #include "host/loading/sink_writers.hpp"
 #include "host/loading/type_rollouts.hpp"
+#include "host/modules/stored_shapes.hpp"
 
 namespace shoal::control {
 
@@ -125,6 +126,7 @@ class ModuleRuntime : public deployment::Runtime {
     Begun begun;
     bool is_standby = false;  // it is only a fallback, so the registry does not list its types
     deployment::Signature signature{};
+    modules::StoredShapes shapes{};
   };
 
   // A load that waits for the file's last generation to end, whose mapping it may need.

@@ -329,7 +329,8 @@ void RevisionCheck::Work::check_typed_messages() {
   std::vector<deployment::Correspondent> all;
   std::set<std::string> changed;
   const auto add = [&](const Module& module, const deployment::Signature& signature) {
-    declared.push_back(modules::read_stored_shapes(signature.stored_shapes).value_or(modules::StoredShapes{}));
+    declared.push_back(
+        modules::read_stored_shapes(signature.stored_shapes).value_or(modules::StoredShapes{}));
     all.push_back({module.target.module, &signature, &declared.back()});
   };
   for (const Module& module : modules) {
@@ -339,13 +340,15 @@ void RevisionCheck::Work::check_typed_messages() {
     if (module.signature) add(module, *module.signature);
     if (module.replaced && module.target.share != deployment::full_share) add(module, *module.replaced);
   }
-  const bool knows_all_types = std::ranges::all_of(modules, [](const Module& one) { return one.signature.has_value(); });
+  const bool knows_all_types =
+      std::ranges::all_of(modules, [](const Module& one) { return one.signature.has_value(); });
   std::set<std::string> problems;
   for (const auto& [sender, receiver, type, text] : message_mismatches(all)) {
     if (receiver == nullptr && !knows_all_types) continue;
     if (receiver != nullptr ? changed.contains(receiver->module) && !changed.contains(sender->module)
                             : types.contains(type)) {
-      problems.insert(fmt::format("{}: keep what module {} needs, or change that module first", text, sender->module));
+      problems.insert(
+          fmt::format("{}: keep what module {} needs, or change that module first", text, sender->module));
     } else if (changed.contains(sender->module)) {
       problems.insert(text + (receiver == nullptr
                                   ? ": add its module as [[modules]], or correct the protocol's name"

@@ -17,10 +17,10 @@ struct Delay {
 
 struct Get {};
 
+struct Airport;
+
 struct Alert {
-  void on(shoal::Context& ctx, const Delay& delay) const {
-    ctx.tell({"airport", delay.dest}, "delay", delay, {.codec = &shoal::json});
-  }
+  void on(shoal::Context& ctx, const Delay& delay) const { ctx.tell<Airport>(delay.dest, delay); }
 };
 
 // A duplicate alert does not change a maximum, so at-least-once input suffices.

@@ -45,6 +45,8 @@ struct Hour {
 
 struct Get {};
 
+struct WorstHour;
+
 struct Departures {
   shoal::Windows<Delays> hours{"hours", shoal::tumbling(1h)};
   SHOAL_FIELDS(Departures, hours)
@@ -60,7 +62,7 @@ struct Departures {
     hours.close(ctx, [&](shoal::Window window, const Delays& delays) {
       const Hour hour{std::string(ctx.id()), window.start, delays};
       ctx.emit("hours", ctx.id(), hour);
-      ctx.tell({"worst-hour", "all"}, "hour", hour, {.codec = &shoal::json});
+      ctx.tell<WorstHour>("all", hour);
     });
     if (hours.empty(ctx)) ctx.erase();
   }

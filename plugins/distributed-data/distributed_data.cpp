@@ -335,11 +335,7 @@ struct Worker {
 namespace data = shoal::distributed_data;
 
 SHOAL_MODULE("distributed-data", "1.0.0",
-             shoal::entity<data::Worker>("distributed-data")
-                 .on<data::Update, data::Value>("update", shoal::json)
-                 .on<data::Get, data::Value>("get", shoal::json)
-                 .on<data::Subscribe, data::Value>("subscribe", shoal::json)
-                 .on<data::Unsubscribe, void>("unsubscribe", shoal::json)
+             shoal::entity<data::Worker>(data::Replicator::protocol)
                  .on<data::Drain, data::Drain>("shoal.drain", shoal::json)
                  .on<shoal::Change, void>("changed", shoal::json),
              shoal::entity<data::Key>(data::Key::type).on<data::Delta, void>("merge", shoal::json))

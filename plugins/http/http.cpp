@@ -139,7 +139,6 @@ struct Caller {
 }  // namespace shoal::http
 
 SHOAL_MODULE("http", "1.0.0", shoal::shared<shoal::http::Endpoints>(),
-             shoal::entity<shoal::http::Caller>("http")
-                 .on<shoal::HttpRequest, shoal::HttpResponse>("request", shoal::json)
+             shoal::entity<shoal::http::Caller>(shoal::Http::protocol)
                  .on<shoal::http::Resume>("resume", shoal::json)
                  .blocking())

@@ -132,6 +132,14 @@ struct Winner {
   }
 };
 
+// A behaviour that implements two types needs a protocol for each.
+struct Q5Winner {
+  static constexpr auto protocol = shoal::protocol("q5-winner").on<Best>("candidate", shoal::json);
+};
+struct Q7Winner {
+  static constexpr auto protocol = shoal::protocol("q7-winner").on<Best>("candidate", shoal::json);
+};
+
 struct BidCounts {
   std::map<std::int64_t, std::int64_t> by_auction;
   SHOAL_FIELDS(BidCounts, by_auction)
@@ -140,6 +148,8 @@ struct BidCounts {
     for (const auto& [auction, count] : other.by_auction) by_auction[auction] += count;
   }
 };
+
+struct AuctionGroup;
 
 // q5: half of all bids go to one hot auction, so each partition counts its own before it re-keys them.
 struct BidCounter {
@@ -166,7 +176,7 @@ struct BidCounter {
       counts.erase(ctx, key);
       return true;
     });
-    for (const auto& [group, batch] : batches) ctx.tell({"q5-group", std::to_string(group)}, "counts", batch);
+    for (const auto& [group, batch] : batches) ctx.tell<AuctionGroup>(std::to_string(group), batch);
   }
 };
 
@@ -181,7 +191,7 @@ struct AuctionGroup {
     windows.close(ctx, [&](shoal::Window, const BidCounts& counts) {
       Best best;
       for (const auto& [auction, count] : counts.by_auction) best.merge({auction, count});
-      ctx.tell({"q5-winner", "q5"}, "candidate", best);
+      ctx.tell<Q5Winner>("q5", best);
     });
     if (windows.empty(ctx)) ctx.erase();
   }
@@ -196,7 +206,7 @@ struct HighestBid {
     windows.add(ctx, [&](Best& best) { best.merge({bid.auction, bid.price}); });
   }
   void on_alarm(shoal::Context& ctx) const {
-    windows.close(ctx, [&](auto, const Best& best) { ctx.tell({"q7-winner", "q7"}, "candidate", best); });
+    windows.close(ctx, [&](auto, const Best& best) { ctx.tell<Q7Winner>("q7", best); });
   }
 };
 
@@ -230,9 +240,11 @@ struct NewSeller {
 
 struct Activity {};
 
+struct Bidder;
+
 struct ByBidder {
   void on(shoal::Context& ctx, const Bid& bid) const {
-    ctx.tell({"q11-bidder", std::to_string(bid.bidder)}, "activity", Activity{});
+    ctx.tell<Bidder>(std::to_string(bid.bidder), Activity{});
   }
 };
 
@@ -275,9 +287,8 @@ SHOAL_MODULE("nexmark", "1.0.0", entity<PassThrough>("q0").on<FullBid, void>("bi
              entity<Seller>("q3").on<Person, void>("person", json).on<Auction, void>("auction", json),
              entity<BidCounter>("q5").on<Bid, void>("bid", json),
              entity<AuctionGroup>("q5-group").on<BidCounts, void>("counts", json),
-             entity<Winner>("q5-winner").on<Best, void>("candidate", json),
-             entity<HighestBid>("q7").on<Bid, void>("bid", json),
-             entity<Winner>("q7-winner").on<Best, void>("candidate", json),
+             entity<Winner>(Q5Winner::protocol), entity<HighestBid>("q7").on<Bid, void>("bid", json),
+             entity<Winner>(Q7Winner::protocol),
              entity<NewSeller>("q8").on<Person, void>("person", json).on<Auction, void>("auction", json),
              entity<ByBidder>("q11").on<Bid, void>("bid", json),
              entity<Bidder>("q11-bidder").on<Activity, void>("activity", json))

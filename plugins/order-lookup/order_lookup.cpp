@@ -42,24 +42,26 @@ struct Order {
   bool is_enriched = false;
   SHOAL_FIELDS(Order, is_enriched)
 
-  // The order travels in the continuation, which the host keeps until the reply arrives. The timeout is long
+  // The order is the ask's data, which the host keeps until the reply arrives. The timeout is long
   // enough for a failover of the customer's shard.
   void on(shoal::Context& ctx, const Placed& placed) const {
-    ctx.ask({"customer", placed.customer}, "get", Get{}, {.timeout = std::chrono::minutes{1}},
-            shoal::then(0, placed));
+    ctx.ask<Customer, &Order::found>(placed.customer, Get{}, {.timeout = std::chrono::minutes{1}}, placed);
   }
 
-  // `as` throws if the ask has failed. The turn then becomes a dead letter that contains the order.
-  void on_reply(shoal::Context& ctx, const shoal::Reply& reply) {
-    const auto placed = reply.continuation().as<Placed>();
-    ctx.emit("enriched", ctx.id(), Enriched{placed.customer, reply.as<Customer>().name, placed.cents});
+  // `->` throws if the ask has failed. The turn then becomes a dead letter that contains the order.
+  void found(shoal::Context& ctx, const shoal::Answer<Customer>& customer, const Placed& placed) {
+    ctx.emit("enriched", ctx.id(), Enriched{placed.customer, customer->name, placed.cents});
     is_enriched = true;
   }
 };
 
 }  // namespace
 
-SHOAL_MODULE("order-lookup", "1.0.0", shoal::entity<Order>("order").on<Placed, void>("placed", shoal::json),
+SHOAL_MODULE("order-lookup", "1.0.0",
+             shoal::entity<Order>("order")
+                 .on<Placed, void>("placed", shoal::json)
+                 .on_reply<&Order::found>("found")
+                 .on_reply<&Order::found>(0),  // for the asks that were stored without a handler's name
              shoal::entity<Customer>("customer")
                  .on<Profile, void>("profile", shoal::json)
                  .on<Get, Customer>("get", shoal::json))

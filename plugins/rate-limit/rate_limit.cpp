@@ -40,14 +40,15 @@ struct RateLimit {
   void on(shoal::Context& ctx, const Acquire& acquire) const {
     const auto window = ctx.now().time_since_epoch() / ctx.settings<Settings>().window;
     const std::string key = "requests/" + acquire.client + "/" + std::to_string(window);
-    if (!ctx.expects_reply()) return ctx.tell(data::worker, "update", data::Update::increment(key));
-    ctx.ask(data::worker, "update", data::Update::increment(key), {}, shoal::then(0, ctx.reply_token()));
+    const auto update = data::Update::increment(key);
+    if (!ctx.expects_reply()) return ctx.tell<data::Replicator>(data::worker.id, update);
+    ctx.ask<data::Replicator, &RateLimit::counted>(data::worker.id, update, {}, ctx.reply_token());
   }
 
-  void on_reply(shoal::Context& ctx, const shoal::Reply& reply) const {
-    const auto caller = reply.continuation().as<shoal::ReplyToken>();
+  void counted(shoal::Context& ctx, const shoal::Answer<data::Value>& reply,
+               const shoal::ReplyToken& caller) const {
     if (!reply.ok()) return ctx.reply_error_to(caller, reply.error(), reply.status());
-    const auto requests = reply.as<data::Value>().value.as<std::int64_t>();
+    const auto requests = reply->value.as<std::int64_t>();
     ctx.reply_to(caller, Verdict{requests <= ctx.settings<Settings>().requests_max});
   }
 };
@@ -55,4 +56,7 @@ struct RateLimit {
 }  // namespace
 
 SHOAL_MODULE("rate-limit", "1.0.0",
-             shoal::entity<RateLimit>("rate-limit").on<Acquire, Verdict>("acquire", shoal::json))
+             shoal::entity<RateLimit>("rate-limit")
+                 .on<Acquire, Verdict>("acquire", shoal::json)
+                 .on_reply<&RateLimit::counted>("counted")
+                 .on_reply<&RateLimit::counted>(0))  // for the asks that were made without a handler's name

@@ -34,10 +34,11 @@ struct Seen {
 
 struct Deduplicate {
   void on(shoal::Context& ctx, const shoal::Raw& id) const {
-    ctx.ask({"seen", id.data}, "see", See{}, {.timeout = std::chrono::minutes{1}, .parallelism = 64});
+    ctx.ask<Seen, &Deduplicate::checked>(id.data, See{},
+                                         {.timeout = std::chrono::minutes{1}, .parallelism = 64});
   }
-  void on_reply(shoal::Context& ctx, const shoal::Reply& reply) const {
-    if (!reply.as<bool>()) ctx.emit("out", ctx.record()->key(), shoal::Raw{*ctx.record()->value()});
+  void checked(shoal::Context& ctx, const shoal::Answer<bool>& seen) const {
+    if (!seen.value()) ctx.emit("out", ctx.record()->key(), shoal::Raw{*ctx.record()->value()});
   }
 };
 
@@ -73,9 +74,12 @@ class Listener {
 
 }  // namespace
 
-SHOAL_MODULE(
-    "stream-patterns", "1.0.0", shoal::shared<Listener>(),
-    shoal::entity<Copy>("copy").on<shoal::Raw, void>("text", shoal::raw),
-    shoal::entity<Split>("split").on<shoal::Raw, void>("text", shoal::raw),
-    shoal::entity<Deduplicate>("deduplicate").on<shoal::Raw, void>("text", shoal::raw).sends(shoal::json),
-    shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))
+SHOAL_MODULE("stream-patterns", "1.0.0", shoal::shared<Listener>(),
+             shoal::entity<Copy>("copy").on<shoal::Raw, void>("text", shoal::raw),
+             shoal::entity<Split>("split").on<shoal::Raw, void>("text", shoal::raw),
+             shoal::entity<Deduplicate>("deduplicate")
+                 .on<shoal::Raw, void>("text", shoal::raw)
+                 .sends(shoal::json)
+                 .on_reply<&Deduplicate::checked>("checked")
+                 .on_reply<&Deduplicate::checked>(0),  // for the asks that were made without a handler's name
+             shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))

@@ -28,6 +28,8 @@ char to_lower(char symbol) {
   return symbol >= 'A' && symbol <= 'Z' ? static_cast<char>(symbol - 'A' + 'a') : symbol;
 }
 
+struct Word;
+
 struct Line {
   std::int64_t lines = 0;
   SHOAL_FIELDS(Line, lines)
@@ -39,7 +41,7 @@ struct Line {
       const auto last = std::find_if_not(first, end, is_letter);
       std::string word(first, last);
       std::ranges::transform(word, word.begin(), to_lower);
-      ctx.tell({"word", word}, "add", Add{}, {.codec = &shoal::json});
+      ctx.tell<Word>(word, Add{});
       first = std::find_if(last, end, is_letter);
     }
   }

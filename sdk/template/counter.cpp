@@ -1,6 +1,7 @@
 // The entity type `counter` adds up the amounts that it receives, and replies with the sum.
 
 #include <cstdint>
+#include <string>
 
 #include "shoal/json.hpp"
 #include "shoal/shoal.hpp"
@@ -15,6 +16,11 @@ struct Add {
 
 struct Get {};
 
+struct CopyTo {
+  std::string id;
+  SHOAL_FIELDS(CopyTo, id)
+};
+
 // Each counter is one object. SHOAL_FIELDS lists the members that are saved, displayed, and sent in a reply.
 struct Counter {
   std::int64_t count = 0;
@@ -23,6 +29,9 @@ struct Counter {
   void on(shoal::Context&, const Add& add) { count += add.amount; }
 
   void on(shoal::Context& ctx, const Get&) { ctx.reply(*this); }
+
+  // A tell names the receiver's behaviour, and does not compile unless that type has the message.
+  void on(shoal::Context& ctx, const CopyTo& other) const { ctx.tell<Counter>(other.id, Add{count}); }
 };
 
 }  // namespace
@@ -31,4 +40,5 @@ struct Counter {
 SHOAL_MODULE("counter", "1.0.0",
              shoal::entity<Counter>("counter")
                  .on<Add, void>("add", shoal::json)  // the message's struct, and that of its reply
+                 .on<CopyTo, void>("copy-to", shoal::json)
                  .on<Get, Counter>("get", shoal::json))

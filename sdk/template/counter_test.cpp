@@ -38,5 +38,10 @@ int main() {
   expect(kit.reload("lamp") == shoal::Status::ok, "a counter is saved and loaded");
   expect_count(kit, "lamp", R"({"count":-3})");
 
+  shoal::testkit::Pipeline pipeline;  // unlike a Kit, it delivers the messages between entities
+  pipeline.tell("counter", "lamp", "add", R"({"amount": 2})");
+  expect(pipeline.tell("counter", "lamp", "copy-to", R"({"id": "door"})").ok(), "copy-to succeeds");
+  expect_count(pipeline.kit("counter"), "door", R"({"count":2})");
+
   return 0;
 }

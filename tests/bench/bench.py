@@ -3,7 +3,7 @@
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
 Groups: apply, cluster, dashboard, distance, ingress, jobs, journal, kafka, large, local, python, repair,
-replicas, sharding, steady, strategies, streams, swap, windows.
+replicas, sharding, steady, strategies, streams, swap, typed, windows.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
@@ -37,6 +37,7 @@ import steady_rows  # noqa: E402
 import strategy_rows  # noqa: E402
 import stream_rows  # noqa: E402
 import swap_rows  # noqa: E402
+import typed_rows  # noqa: E402
 import window_rows  # noqa: E402
 
 GROUPS = {
@@ -58,6 +59,7 @@ GROUPS = {
     "strategies": strategy_rows.measure,
     "streams": stream_rows.measure,
     "swap": swap_rows.measure,
+    "typed": typed_rows.measure,
     "windows": window_rows.measure,
 }
 # The rows that can run alone.
@@ -77,6 +79,7 @@ SINGLE_ROWS = {
     "strategies": strategy_rows.ROWS,
     "streams": stream_rows.ROWS,
     "swap": swap_rows.ROWS,
+    "typed": typed_rows.ROWS,
     "windows": window_rows.ROWS,
 }
 

@@ -41,6 +41,9 @@ set_tests_properties(process_compat_kafka process_compat_kafka_releases PROPERTI
                      DEPENDS kafka.jars RESOURCE_GROUPS brokers:1)
 shoal_full_tier(process_compat_upgrade process_compat_kafka)
 
+shoal_process_tests(compat SUBJECTS previous_manual TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+shoal_full_tier(process_compat_previous_manual)
+
 shoal_process_tests(compat LONG previous_release TIMEOUT 720 ENVIRONMENT ${programs})
 if(TEST process_compat_previous_release)
   set_tests_properties(process_compat_previous_release PROPERTIES LABELS kafka DEPENDS kafka.jars

@@ -12,6 +12,11 @@
 // calls use the type's default codec, unless their options specify one. The default is set by
 // `.sends(codec)`, and is otherwise the codec of the type's first message. shoal::Raw is sent unchanged, and
 // shoal::Tombstone is sent as a null value.
+//
+// A typed call, such as `tell<Depot>(id, Arrived{})`, names the receiver's behaviour if this file's
+// SHOAL_MODULE declares it, or else a struct with its protocol (shoal/protocol.hpp). A forward declaration of
+// the behaviour suffices. The call takes the names and the codec from there, and then is the call by name.
+// It does not compile unless the receiver handles the message.
 
 #include <chrono>
 #include <cstddef>
@@ -28,6 +33,8 @@
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/declared_reminder.hpp"
 #include "shoal/detail/declared_reply.hpp"
+#include "shoal/detail/named_handlers.hpp"
+#include "shoal/detail/route.hpp"
 #include "shoal/detail/state_guard.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/errors.hpp"
@@ -216,6 +223,16 @@ class Context {
     const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->tell(&turn_, &abi), "tell", message);
   }
+  template <class To, class Message>
+  void tell(std::string_view id, const Message& message, TellOptions options = {}) {
+    using Route = detail::Route<To, Message>;
+    options.codec = Route::codec;
+    tell(Route::address(id), Route::name, message, options);
+  }
+  template <class To, class Message>
+  void tell(const Message& message, const TellOptions& options = {}) {
+    tell<To>(own_id<Message>(), message, options);
+  }
 
   // Like `tell`, but requests a receipt. The receipt arrives in a later turn, as a call to `on_reply` with
   // the continuation `then`. It is ok if the message reached the requested level, and contains the error
@@ -225,7 +242,7 @@ class Context {
   void tell(const Address& to, std::string_view message, const T& value, const TellOptions& options,
             const ReceiptOptions& receipt, const Then<Payload>& then = {}) {
     if (receipt.level == Receipt::none) return tell(to, message, value, options);
-    require_hook(type_.hooks.on_reply, "tell with a receipt", "on_reply");
+    require_hook(type_.hooks.on_reply || then.is_named, "tell with a receipt", "on_reply");
     shoal_message abi = encoded_message(to, message, value, options);
     abi.flags |= static_cast<std::uint32_t>(receipt.level);
     abi.timeout_ms = in_uint32(receipt.timeout, "tell: the receipt's timeout");
@@ -235,6 +252,17 @@ class Context {
     if (status != SHOAL_STATUS_OK) {
       require(status, "tell with receipt " + std::string(to_string(receipt.level)), message);
     }
+  }
+  // The receipt goes to `handler`, which takes a shoal::Answer<void>. See the typed `ask`.
+  template <class To, auto handler, class Message, class Data = NoPayload>
+  void tell(std::string_view id, const Message& message, TellOptions options, const ReceiptOptions& receipt,
+            const Data& data = {}) {
+    static_assert(std::is_void_v<typename detail::HandlerOf<handler>::Value>,
+                  "a receipt has no value: its handler must take a shoal::Answer<void>");
+    using Route = detail::Route<To, Message>;
+    options.codec = Route::codec;
+    tell(Route::address(id), Route::name, message, options, receipt,
+         detail::then_reply<handler>(type_, data));
   }
 
   // Sends a request. The reply arrives in a later turn, as a call to `on_reply` with the continuation `then`;
@@ -251,7 +279,7 @@ class Context {
   template <class T, class Payload = NoPayload>
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {
-    require_hook(type_.hooks.on_reply, "ask", "on_reply");
+    require_hook(type_.hooks.on_reply || then.is_named, "ask", "on_reply");
     shoal_message abi = encoded_message(to, message, value, options);
     abi.timeout_ms = in_uint32(options.timeout, "ask: the timeout");
     Buffer payload;
@@ -262,6 +290,21 @@ class Context {
     if (options.parallelism > SHOAL_PARALLELISM_MAX)
       throw EffectError(Status::invalid_argument, "ask", "the parallelism must be at most 16384");
     require(turn_.effects->ordered_ask(&turn_, &abi, &continuation, options.parallelism), "ask", message);
+  }
+  // The reply or the error goes to `handler` instead of `on_reply`, together with `data`, which may take
+  // 64 KiB when encoded. The entity's type must declare it with `.on_reply<handler>(name)`:
+  //
+  //   ctx.ask<Customer, &Order::found>(id, Get{}, {.timeout = 1min}, placed);
+  //   void found(shoal::Context&, const shoal::Answer<Profile>&, const Placed&);
+  template <class To, auto handler, class Message, class Data = NoPayload>
+  void ask(std::string_view id, const Message& message, AskOptions options = {}, const Data& data = {}) {
+    using Route = detail::Route<To, Message, typename detail::HandlerOf<handler>::Value>;
+    options.codec = Route::codec;
+    ask(Route::address(id), Route::name, message, options, detail::then_reply<handler>(type_, data));
+  }
+  template <class To, auto handler, class Message, class Data = NoPayload>
+  void ask(const Message& message, const AskOptions& options = {}, const Data& data = {}) {
+    ask<To, handler>(own_id<Message>(), message, options, data);
   }
 
   // Forwards this turn's message unchanged. The receiver replies to the original sender.
@@ -276,6 +319,12 @@ class Context {
   void forward(const Address& to, std::string_view message, const T& value, const TellOptions& options = {}) {
     const shoal_message abi = encoded_message(to, message, value, options);
     require(turn_.effects->forward(&turn_, &abi), "forward", message);
+  }
+  template <class To, class Message>
+  void forward(std::string_view id, const Message& message, TellOptions options = {}) {
+    using Route = detail::Route<To, Message>;
+    options.codec = Route::codec;
+    forward(Route::address(id), Route::name, message, options);
   }
 
   // Rejects this turn's message: its record becomes a dead letter with the given reason. The turn does not
@@ -349,7 +398,7 @@ class Context {
   // caused by that reminder, so it repeats. A payload must be declared with `.reminder<Payload>(id)`.
   template <class Payload = NoPayload>
   void set_reminder(std::string_view name, const ReminderSchedule& schedule, const Then<Payload>& then = {}) {
-    require_hook(type_.hooks.on_reminder, "set_reminder", "on_reminder");
+    require_hook(type_.hooks.on_reminder || then.is_named, "set_reminder", "on_reminder");
     detail::check_reminder(type_.reminders, then.id,
                            then.payload == nullptr ? nullptr : detail::reply_tag<Payload>());
     Buffer payload;
@@ -372,6 +421,12 @@ class Context {
   void set_reminder(std::string_view name, std::chrono::sys_time<Duration> due,
                     const Then<Payload>& then = {}) {
     set_reminder(name, ReminderSchedule{due}, then);
+  }
+  // Sets a reminder that delivers `message` to the handler `on(ctx, message)` of this entity, whose behaviour
+  // is `Self`. The type must declare it with `.reminder<Message>(name)`. `when` is as for `set_reminder`.
+  template <class Self, class When = ReminderSchedule, class Message>
+  void remind(std::string_view name, const When& when, const Message& message) {
+    set_reminder(name, when, detail::then_reminder<Self>(type_, message));
   }
   void cancel_reminder(std::string_view name) {
     require_durability(turn_.effects->cancel_reminder(&turn_, detail::to_abi(name)), "cancel_reminder", name,
@@ -412,6 +467,12 @@ class Context {
   friend class detail::Operator;
 
   const Codec& codec_or_default(const Codec* codec) const { return codec != nullptr ? *codec : *type_.codec; }
+
+  template <class Message>
+  static std::string_view own_id() {
+    static_assert(NamesEntity<Message>, "the call needs the receiver's id, or a message with entity_id()");
+    return Address::left_out;
+  }
 
   std::string why_untimed() const {
     const std::string upstream = "types." + std::string(type_.name) + ".upstream";

@@ -4,16 +4,18 @@
 // module.
 //
 //   namespace data = shoal::distributed_data;
-//   ctx.ask(data::worker, "update", data::Update::increment("visits"));
+//   ctx.ask<data::Replicator, &Page::counted>(data::worker.id, data::Update::increment("visits"));
 //   …
-//   if (reply.ok()) visits = reply.as<data::Value>().value.as<std::int64_t>();
+//   void counted(shoal::Context&, const shoal::Answer<data::Value>& visits);
 
 #include <cstdint>
 #include <string>
 
 #include "shoal/any.hpp"
 #include "shoal/fields.hpp"
+#include "shoal/json.hpp"
 #include "shoal/messages.hpp"
+#include "shoal/protocol.hpp"
 
 namespace shoal::distributed_data {
 
@@ -91,6 +93,14 @@ struct Value {
   Any value{};
   bool synchronized = true;  // false while this host has updates of the key that may not be in the journal
   SHOAL_FIELDS(Value, key, kind, value, synchronized)
+};
+
+struct Replicator {
+  static constexpr auto protocol = shoal::protocol("distributed-data")
+                                       .on<Update, Value>("update", json)
+                                       .on<Get, Value>("get", json)
+                                       .on<Subscribe, Value>("subscribe", json)
+                                       .on<Unsubscribe>("unsubscribe", json);
 };
 
 }  // namespace shoal::distributed_data

@@ -2,16 +2,18 @@
 // The message and the reply of the bundled module `http`, through which entities call HTTP services. Both are
 // encoded as JSON. docs/guide/calling-services.md describes the module.
 //
-//   ctx.ask({"http", ctx.id()}, "request", shoal::HttpRequest{"payments", "POST", "/charges", body},
-//           {.timeout = 10s, .retry_for = 24h});
+//   ctx.ask<shoal::Http, &Order::charged>(ctx.id(), shoal::HttpRequest{"payments", "POST", "/charges", body},
+//                                         {.timeout = 10s, .retry_for = 24h});
 //   …
-//   if (reply.ok()) status = reply.as<shoal::HttpResponse>().status;
+//   void charged(shoal::Context&, const shoal::Answer<shoal::HttpResponse>& response);
 
 #include <cstdint>
 #include <map>
 #include <string>
 
 #include "shoal/fields.hpp"
+#include "shoal/json.hpp"
+#include "shoal/protocol.hpp"
 
 namespace shoal {
 
@@ -35,6 +37,10 @@ struct HttpResponse {
   // The names are in lower case. The values of a repeated header are joined by ", ".
   std::map<std::string, std::string> headers{};
   SHOAL_FIELDS(HttpResponse, status, body, headers)
+};
+
+struct Http {
+  static constexpr auto protocol = shoal::protocol("http").on<HttpRequest, HttpResponse>("request", json);
 };
 
 }  // namespace shoal

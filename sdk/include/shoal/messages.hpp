@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
@@ -140,6 +141,7 @@ template <class Payload = NoPayload>
 struct Then {
   std::uint32_t id = 0;
   const Payload* payload = nullptr;
+  bool is_named = false;  // set by the SDK: the id is that of a declared handler
 };
 
 inline Then<> then(std::uint32_t id) { return {id, nullptr}; }
@@ -172,7 +174,13 @@ class Continuation {
   std::optional<detail::Wakeup> wakeup_;  // not set if this belongs to a reply
 };
 
-// The outcome of an ask: a reply or an error. Valid only during the turn.
+namespace detail {
+[[noreturn, gnu::cold, gnu::noinline]] inline void throw_no_reply(Status status, std::string_view error) {
+  throw std::runtime_error("no reply: " + std::string(to_string(status)) + ": " + std::string(error));
+}
+}  // namespace detail
+
+// The outcome of an ask by name: a reply or an error. Valid only during the turn.
 class Reply {
  public:
   Reply(const shoal_reply& abi, const shoal_continuation& continuation, const detail::TypeInfo& type)
@@ -187,12 +195,11 @@ class Reply {
   std::string_view body() const { return detail::to_view(abi_.body); }
 
   // Decodes the reply. Throws std::runtime_error if the ask failed, and DecodeError if the body does not
-  // match `Answer`.
-  template <class Answer>
-  Answer as() const {
-    if (!ok())
-      throw std::runtime_error("no reply: " + std::string(to_string(status())) + ": " + std::string(body()));
-    return decode<Answer>(detail::codec_by_id(type_, abi_.codec), body());
+  // match `T`.
+  template <class T>
+  T as() const {
+    if (!ok()) detail::throw_no_reply(status(), body());
+    return decode<T>(detail::codec_by_id(type_, abi_.codec), body());
   }
 
   const Continuation& continuation() const { return continuation_; }
@@ -201,6 +208,48 @@ class Reply {
   const shoal_reply& abi_;
   Continuation continuation_;
   const detail::TypeInfo& type_;
+};
+
+// The outcome of a typed ask: a `T` or an error. A reply that does not match `T` is an error with
+// Status::undecodable. Answer<Raw> takes any reply, and is valid only during the turn. Answer<void> ignores
+// the reply, and is also ok if the receiver's turn has succeeded without one.
+template <class T>
+class Answer {
+  using Value = std::conditional_t<std::is_void_v<T>, NoPayload, T>;
+
+ public:
+  explicit Answer(const Reply& reply) : status_(reply.status()) {
+    if (std::is_void_v<T> && status_ == Status::no_reply) status_ = Status::ok;
+    if (!ok()) {
+      error_ = reply.error();
+    } else if constexpr (std::is_same_v<T, Raw>) {
+      value_.data = reply.body();
+    } else if constexpr (!std::is_void_v<T>) {
+      try {
+        value_ = reply.as<T>();
+      } catch (const DecodeError& failure) {
+        status_ = Status::undecodable;
+        error_ = failure.what();
+      }
+    }
+  }
+
+  bool ok() const { return status_ == Status::ok; }
+  Status status() const { return status_; }
+  // The error message, or an empty string if the ask succeeded.
+  std::string_view error() const { return error_; }
+
+  // These throw std::runtime_error with the status and the message if the ask failed.
+  const Value& value() const {
+    if (!ok()) detail::throw_no_reply(status_, error_);
+    return value_;
+  }
+  const Value* operator->() const { return &value(); }
+
+ private:
+  Status status_;
+  std::string error_;
+  Value value_{};
 };
 
 // A timer or reminder that has fired. Valid only during the turn.

@@ -195,6 +195,7 @@ struct StoredShapeFactory {
       (add_type_shapes<EntityFunctions<definition, index>>(shapes), ...);
     }
     (std::make_index_sequence<EntityFactory<definition>::types.size()>{});
+    add_messages(SchemaFactory<definition>::types, shapes);
   }
 
   // If a behaviour's constructor throws, its type's `configure` reports that.
@@ -284,6 +285,9 @@ struct ModuleFunctions {
 #define SHOAL_MODULE(id, version, ...)                                                               \
   namespace {                                                                                        \
   constexpr auto shoal_module_definition = ::shoal::detail::define_module(id, version, __VA_ARGS__); \
+  }                                                                                                  \
+  [[maybe_unused]] static constexpr const auto& shoal_definition(::ShoalModuleTag, const void*) {    \
+    return shoal_module_definition;                                                                  \
   }                                                                                                  \
   extern "C" SHOAL_EXPORT const shoal_module* shoal_module_entry(void) {                             \
     return &::shoal::detail::ModuleFunctions<shoal_module_definition>::table;                        \

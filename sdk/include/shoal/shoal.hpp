@@ -11,5 +11,6 @@
 #include "shoal/messages.hpp"
 #include "shoal/module.hpp"
 #include "shoal/offsets.hpp"
+#include "shoal/protocol.hpp"
 #include "shoal/record.hpp"
 #include "shoal/replicas.hpp"

@@ -99,7 +99,9 @@ def stored_shapes(types: list[EntityType]) -> bytes:
                 if part and part.codec != BYTES:
                     codec = "json" if part.codec == JSON else "msgpack"
                     entry = dict(type=one.name, role=role, name=name, codec=codec)
-                    values.append(entry | {"version": 1, "value": table.index(part.converter.info), "writes": True})
+                    values.append(
+                        entry | {"version": 1, "value": table.index(part.converter.info), "writes": True}
+                    )
     return encode(
         {"language": "python", "collections": collections, "values": values, "shapes": table.shapes}
     )

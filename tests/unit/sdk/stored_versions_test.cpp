@@ -309,7 +309,7 @@ struct Document {
   std::vector<std::string> lines_of(const std::string& type) const {
     std::vector<std::string> lines;
     for (const Value& one : values) {
-      if (one.type != type) continue;
+      if (one.type != type || one.role == "receives" || one.role == "replies") continue;
       const std::vector<Member>& members = shapes.at(one.value).members;
       lines.push_back(one.role + " '" + one.name + "' " + std::to_string(one.version) + " " + one.codec +
                       (members.empty() ? "" : " " + members[0].name) + (one.writes ? " writes" : ""));

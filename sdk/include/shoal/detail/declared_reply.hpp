@@ -24,6 +24,9 @@ constexpr const void* reply_tag() {
   }
 }
 
+template <class One, class Other>
+inline constexpr bool is_same_reply = std::is_same_v<One, Other> || (Text<One> && Text<Other>);
+
 [[gnu::cold, gnu::noinline]] inline void report_other_reply(const TypeInfo& type, const MessageEntry& message,
                                                             std::string_view replied) {
   if (type.host->version() != testkit_version) return;

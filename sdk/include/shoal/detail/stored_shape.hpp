@@ -1,7 +1,7 @@
 #pragma once
 // A StoredShape says how an entity type stores its state, or the rows of one of its collections. A
 // StoredValue is one version of anything stored that the type can read. The factory `shoal.stored-shapes/1`
-// lists both (sdk/ABI.md).
+// lists both, and the messages that the module receives and sends (sdk/ABI.md).
 
 #include <cstdint>
 #include <initializer_list>
@@ -118,6 +118,41 @@ void add_stored_shape(std::string_view type, const Collection& collection, Store
   add_revertible<Value>(rows, typename Collection::older_types{}, sink);
 }
 
+[[gnu::cold, gnu::noinline]] inline void add_continuations(StoredValue value,
+                                                           std::span<const ReminderEntry> entries,
+                                                           Hooks hooks, StoredShapeSink& sink) {
+  for (const ReminderEntry& entry : entries) {
+    std::string name = entry.kind == Wakeup::timer   ? "timer_"
+                       : entry.kind == Wakeup::reply ? "reply_"
+                       : entry.name.empty()          ? ""
+                                                     : "named_";
+    name += entry.name.empty() ? std::to_string(entry.id) : std::string(entry.name);
+    value.name = name;
+    sink.add_versions(value, {entry.payload});
+    if (entry.kind == Wakeup::reply && entry.name.empty()) hooks.on_reply = true;
+  }
+  // The ABI's table has these functions, but they would fail for what an ask or a reminder by name has left.
+  if (!hooks.on_reply && has_named_handler(entries, Wakeup::reply))
+    sink.add_value({value.type, "named-only", "on_reply", "", 1, &shape_of<void>()});
+  if (!hooks.on_reminder && has_named_handler(entries, Wakeup::reminder))
+    sink.add_value({value.type, "named-only", "on_reminder", "", 1, &shape_of<void>()});
+}
+
+[[gnu::cold, gnu::noinline]] inline void add_messages(std::span<const DeclaredType> types,
+                                                      StoredShapeSink& sink) {
+  for (const DeclaredType& type : types) {
+    for (const MessageEntry& message : type.messages) {
+      sink.add_value({type.name, "receives", message.name, message.codec->name, 1, &message.body()});
+      sink.add_value({type.name, "replies", message.name, message.codec->name, 1, &message.reply()});
+    }
+  }
+  for (const SentMessage* sent = sent_messages; sent != nullptr; sent = sent->next) {
+    sink.add_value({sent->type, "sends", sent->name, sent->codec->name, 1, &sent->body()});
+    if (sent->reply().kind != Shape::Kind::none)
+      sink.add_value({sent->type, "expects", sent->name, sent->codec->name, 1, &sent->reply()});
+  }
+}
+
 // Adds all that a type stores. `Functions` are its EntityFunctions.
 template <class Functions>
 [[gnu::cold]] void add_type_shapes(StoredShapeSink& shapes) {
@@ -131,10 +166,8 @@ template <class Functions>
                               typename Entity::OlderStates{}, shapes);
   }
   add_events(entity.name, entity.events.data(), typename Entity::Events{}, shapes);
-  for (const ReminderEntry& reminder : entity.reminders) {
-    const std::string name = (reminder.kind == Wakeup::timer ? "timer_" : "") + std::to_string(reminder.id);
-    shapes.add_versions({entity.name, "reminder", name, Functions::send_codec->name}, {reminder.payload});
-  }
+  add_continuations({entity.name, "reminder", "", Functions::send_codec->name}, entity.reminders,
+                    {.on_reply = OnReply<Behaviour>, .on_reminder = OnReminder<Behaviour>}, shapes);
   if constexpr (collection_count<Behaviour>() > 0) RowFunctions<Behaviour>::add_shapes(entity.name, shapes);
 }
 

@@ -42,7 +42,8 @@ struct SentMessage;
 inline const SentMessage* sent_messages = nullptr;
 
 struct SentMessage {
-  SentMessage(std::string_view to, std::string_view message, const Codec* as, ShapeOf sent, ShapeOf expected)
+  [[gnu::cold, gnu::noinline]] SentMessage(const char* to, const char* message, const Codec* as, ShapeOf sent,
+                                           ShapeOf expected) noexcept
       : type(to), name(message), codec(as), body(sent), reply(expected), next(sent_messages) {
     sent_messages = this;
   }

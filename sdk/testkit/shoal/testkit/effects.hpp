@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "shoal/codec.hpp"
+#include "shoal/detail/route.hpp"
 #include "shoal/errors.hpp"
 #include "shoal/messages.hpp"
 #include "shoal/record.hpp"
@@ -69,6 +71,19 @@ struct ReplyData {
   template <class T>
   T as(const Codec& as_codec) const {
     return decode<T>(as_codec, body);
+  }
+};
+
+// The Turn or the Trace of a typed ask.
+template <class Outcome, class To, class Sent>
+struct Asked : Outcome {
+  // Decodes the reply as the type that the receiver declares. Throws std::runtime_error if the ask has failed
+  // or is pending, and DecodeError.
+  auto value() const {
+    using Route = detail::Route<To, Sent>;
+    if (!this->reply) throw std::runtime_error("the ask has no reply");
+    if (this->reply->status != Status::ok) detail::throw_no_reply(this->reply->status, this->reply->body);
+    return decode<typename Route::ReplyType>(*Route::codec, this->reply->body);
   }
 };
 

@@ -117,6 +117,17 @@ class Pipeline {
     trace.reply = reply_to(trace);
     return trace;
   }
+  // The typed forms, in which `To` is as for Context::tell.
+  template <class To, class Sent>
+  Trace tell(std::string_view id, const Sent& message) {
+    using Route = detail::Route<To, Sent>;
+    return tell(Route::type, id, Route::name, kit(Route::type).template encoded<To>(message));
+  }
+  template <class To, class Sent>
+  Asked<Trace, To, Sent> ask(std::string_view id, const Sent& message) {
+    using Route = detail::Route<To, Sent>;
+    return {ask(Route::type, id, Route::name, kit(Route::type).template encoded<To>(message))};
+  }
   // See Kit::repeat.
   Trace repeat(std::string_view type, std::string_view id) {
     Kit& target = kit(type);
