@@ -31,11 +31,12 @@ Result<void> Build::check_can_open(Version version, std::string_view subject) co
 }
 
 const Build& this_build() {
-  static const Build build{
-      SHOAL_VERSION,
-      supported_version_min,
-      supported_version_max,
-      {{"sinks.timestamp", sink_timestamps_version}, {"types.indexes", indexes_version}, {"types.erase_within", erasure_deadline_version}}};
+  static const Build build{SHOAL_VERSION,
+                           supported_version_min,
+                           supported_version_max,
+                           {{"sinks.timestamp", sink_timestamps_version},
+                            {"types.indexes", indexes_version},
+                            {"types.erase_within", erasure_deadline_version}}};
   return build;
 }
 

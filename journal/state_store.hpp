@@ -71,6 +71,7 @@ struct StoredRow {
 struct RowWrite {
   std::string key;
   std::optional<std::string> value{};  // nullopt deletes the row
+  bool is_prefix = false;              // instead, all rows whose keys begin with `key` are deleted
 };
 
 // Asks for the first or the last rows in the range [from, to).

@@ -9,6 +9,7 @@ shoal_library(shoal_api
     captured_turns.cpp
     cluster.cpp
     cluster_status.cpp
+    conditions.cpp
     dead_letters.cpp
     edits.cpp
     endpoint.cpp
@@ -28,6 +29,7 @@ shoal_library(shoal_api
     lane_status.cpp
     letter_causes.cpp
     listing.cpp
+    listing_page.cpp
     modules.cpp
     overview.cpp
     parameters.cpp

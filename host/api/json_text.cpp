@@ -129,6 +129,22 @@ std::vector<std::string_view> split_array(std::string_view json) {
   return elements;
 }
 
+std::string_view find_json(std::string_view json, std::string_view path) {
+  if (json.empty()) return {};
+  TextParser parser(json);
+  for (;;) {
+    const std::string_view name = path.substr(0, path.find('.'));
+    if (parser.next().kind != shoal::detail::Token::Kind::object) return {};
+    for (std::uint64_t index = 0;; ++index) {
+      if (!parser.has_member(0, index)) return {};
+      if (parser.key() == name) break;
+      parser.take_value();
+    }
+    if (name.size() == path.size()) return parser.take_value();
+    path.remove_prefix(name.size() + 1);
+  }
+}
+
 std::string json_string(std::string_view json) { return std::string(TextParser(json).next().text); }
 
 std::string canonical_json(std::string_view json) { return nlohmann::json::parse(json).dump(); }

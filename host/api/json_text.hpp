@@ -40,6 +40,9 @@ std::string_view trim_json(std::string_view json);
 // Returns invalid_argument for a duplicate name.
 Result<std::vector<JsonMember>> split_object(std::string_view json);
 std::vector<std::string_view> split_array(std::string_view json);
+// Returns the value at a path of member names, which are joined by dots, or an empty view if there is none.
+// `json` may be any value, or empty.
+std::string_view find_json(std::string_view json, std::string_view path);
 // Returns the decoded contents of a string.
 std::string json_string(std::string_view json);
 // Returns the value without whitespace and with sorted keys, so that equal values have equal text.

@@ -11,7 +11,10 @@ namespace {
 
 std::string cursor_part(std::string_view bytes) {
   std::string text;
-  for (const char byte : bytes) text += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  constexpr std::string_view digits = "0123456789abcdef";
+  for (const char byte : bytes)
+    text.append(
+        {digits[static_cast<unsigned char>(byte) / 16], digits[static_cast<unsigned char>(byte) % 16]});
   return text + '.';
 }
 
@@ -37,7 +40,8 @@ std::string cursor_bytes(std::string_view part) {
 // The final letter exposes a cursor that was copied incompletely.
 std::string write_listing_cursor(const ListingCursor& cursor) {
   const ListingPosition& at = cursor.position;
-  return fmt::format("{:x}.{:x}.{:x}.{}{}z", cursor.shard_count, cursor.shard, at.tag, cursor_part(at.id),
+  return fmt::format("{}{:x}.{:x}.{:x}.{}{}z", cursor.value.empty() ? "" : 'v' + cursor_part(cursor.value),
+                     cursor.shard_count, cursor.shard, at.tag, cursor_part(at.id),
                      at.row ? cursor_part(*at.row) : "");
 }
 
@@ -46,12 +50,15 @@ Result<ListingCursor> read_listing_cursor(std::string_view text) {
   ListingCursor cursor;
   if (text.empty()) return cursor;
   std::string_view rest = text;
+  if (rest.starts_with('v')) cursor.value = cursor_bytes(take_cursor_part(rest).substr(1));
   cursor.shard_count = cursor_number(take_cursor_part(rest));
   cursor.shard = cursor_number(take_cursor_part(rest));
   cursor.position.tag = cursor_number(take_cursor_part(rest));
   cursor.position.id = cursor_bytes(take_cursor_part(rest));
   if (rest != "z") cursor.position.row = cursor_bytes(take_cursor_part(rest));
-  if (cursor.shard < cursor.shard_count && write_listing_cursor(cursor) == text) return cursor;
+  const std::uint32_t shard_end =
+      cursor.value.empty() ? cursor.shard_count : std::min(cursor.shard_count, 1U);
+  if (cursor.shard < shard_end && write_listing_cursor(cursor) == text) return cursor;
   return error(ErrorCode::invalid_argument,
                "the cursor is malformed: pass it exactly as the listing gave it, or omit it to start over");
 }
@@ -64,6 +71,22 @@ void describe(Fields& fields, ListingRequest& request) {
       .optional();
   fields.add("cursor", request.cursor, "Where the page begins: `next` of the previous page.").optional();
   add_limit(fields, request.limit);
+  fields
+      .add("where", request.where,
+           "A condition on a field of the state, such as `position.delay>=15`. All of them must hold.")
+      .optional();
+  fields.add("field", request.fields, "List only these fields of each state.").optional();
+  fields.add("order", request.order, "Sort by this field.").optional();
+  fields.add("descending", request.is_descending, "Begin with the highest value of `order`.").optional();
+  fields.add("count", request.counts, "Only count the entities. Add up `entities` of all pages.").optional();
+}
+
+void describe(Fields& fields, ListingPart& part) {
+  describe(fields, part.request);
+  for (Field& field : fields.all) {
+    if (field.name == "prefix" || field.name == "where") field.percent_encoded();
+  }
+  fields.add("shards", part.shards);
 }
 
 void describe(Fields& fields, ListingTrailer& trailer) {
@@ -71,6 +94,7 @@ void describe(Fields& fields, ListingTrailer& trailer) {
   fields.add("entities", trailer.entities);
   fields.add("errors", trailer.errors);
   fields.add("percent", trailer.percent);
+  fields.add("index", trailer.index).null_if_empty();
 }
 
 }  // namespace shoal::management

@@ -61,6 +61,12 @@ void check_latency(const Config& config, const std::string& key, std::uint32_t l
 
 void check_durable_only(const Config& config, std::vector<Problem>& problems) {
   for (const EntityType& type : config.types) {
+    if (type.replicated && !type.indexes.empty()) {
+      problems.push_back(
+          {Origin{}, fmt::format("types.{}.indexes needs the state store, which a replicated type "
+                                 "does not use: remove the key",
+                                 type.name)});
+    }
     if (type.durability != Durability::none) continue;
     const auto refuse = [&](std::string_view key) {
       problems.push_back({Origin{}, fmt::format("types.{0}.{1} requires a durable type: set "
@@ -69,6 +75,7 @@ void check_durable_only(const Config& config, std::vector<Problem>& problems) {
     };
     if (type.remember_entities) refuse("remember_entities");
     if (type.erase_after != "never") refuse("erase_after");
+    if (!type.indexes.empty()) refuse("indexes");
   }
 }
 

@@ -58,6 +58,12 @@ std::string_view duration_or_never_problem(std::string_view text) {
               : "must be \"never\" or a duration such as \"120s\": an integer followed by ms, s, m, h or d";
 }
 
+std::string_view field_path_problem(std::string_view text) {
+  if (!text.empty() && text.size() <= 255 && text.find_first_of("=!<>,\n") == std::string_view::npos)
+    return {};
+  return "must name one field, such as \"status\" or \"position.delay\"";
+}
+
 std::string_view erase_after_problem(std::string_view text) {
   const auto duration = read_duration(text, erase_after_max);
   const bool good = text == "never" || (duration && duration.value() >= std::chrono::seconds(1));

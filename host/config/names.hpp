@@ -25,6 +25,9 @@ std::string_view duration_or_never_problem(std::string_view text);
 // Accepts "never" or a duration from 1 s to `erase_after_max`.
 std::string_view erase_after_problem(std::string_view text);
 
+// Accepts the path of a field that a condition can name.
+std::string_view field_path_problem(std::string_view text);
+
 // Accepts 1 to 1024 bytes.
 std::string_view entity_id_problem(std::string_view text);
 std::string_view id_separator_problem(std::string_view text);

@@ -20,7 +20,7 @@ bool needs_log(const Config& config, const std::string& name) {
   };
   return type.remember_entities || type.erase_after != "never" || type.standbys > 0 || type.replicated ||
          !type.renamed_from.empty() || !type.publish.empty() || type.outputs == "exactly_once" ||
-         !type.upstream.empty() || std::ranges::any_of(config.sources, needs_it);
+         !type.upstream.empty() || !type.indexes.empty() || std::ranges::any_of(config.sources, needs_it);
 }
 
 // The types that have a table or a source, but no `durability`.

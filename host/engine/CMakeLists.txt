@@ -142,6 +142,7 @@ shoal_library(shoal_engine PRECOMPILED lanes
     replicas/replica_board.cpp
     replicas/replica_follower.cpp
     replicas/replica_table.cpp
+    shard_log/changed_ids.cpp
     shard_log/checkpoint.cpp
     shard_log/checkpoint_items.cpp
     shard_log/commit_pacer.cpp

@@ -6,9 +6,9 @@
 #include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/engine/messages/lane_clock.hpp"
+#include "host/modules/state_fields.hpp"
 #include "host/modules/stored_shapes.hpp"
 #include "journal/ids.hpp"
-#include "host/modules/state_fields.hpp"
 
 namespace shoal::control {
 
@@ -146,9 +146,11 @@ Result<void> read_indexes(const config::EntityType& from, const modules::EntityT
                           engine::TypePolicy& policy) {
   for (const std::string& field : from.indexes) {
     const Result<void> checked =
-        type.behaviour.describes() ? modules::check_field(type, field, modules::FieldUse::compared)
-                                   : error(ErrorCode::refused, "the type does not describe its state: remove the key");
-    if (!checked) return error(ErrorCode::bad_config, "types.{}.indexes: {}", type.name, checked.error().message);
+        type.behaviour.describes()
+            ? modules::check_field(type, field, modules::FieldUse::compared)
+            : error(ErrorCode::refused, "the type does not describe its state: remove the key");
+    if (!checked)
+      return error(ErrorCode::bad_config, "types.{}.indexes: {}", type.name, checked.error().message);
     if (std::ranges::count(policy.indexes, field) == 0) policy.indexes.push_back(field);
   }
   return success();

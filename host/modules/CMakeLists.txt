@@ -14,8 +14,8 @@ shoal_library(shoal_modules
   SOURCES behaviour.cpp bounded_writer.cpp check.cpp decoded_objects.cpp entity_type.cpp event_table.cpp
           format.cpp generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp
           mapping.cpp module_interface.cpp noexec.cpp process_libraries.cpp registry.cpp
-          temporary_directory.cpp thread_exits.cpp type_state.cpp
+          state_fields.cpp temporary_directory.cpp thread_exits.cpp type_state.cpp
   LINKS shoal_module_input)
-target_link_libraries(shoal_modules PRIVATE shoal_child_process shoal_config ${CMAKE_DL_LIBS}
+target_link_libraries(shoal_modules PRIVATE shoal_api shoal_child_process shoal_config ${CMAKE_DL_LIBS}
                                             nlohmann_json::nlohmann_json)
 target_link_options(shoal_modules INTERFACE LINKER:--export-dynamic-symbol=shoal_bundle_dlopen)

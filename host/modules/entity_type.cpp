@@ -5,6 +5,7 @@
 
 #include "host/modules/bounded_writer.hpp"
 #include "host/modules/config_view.hpp"
+#include "host/modules/stored_shapes.hpp"
 
 namespace shoal::modules {
 
@@ -70,6 +71,17 @@ EntityType::EntityType(std::shared_ptr<const Generation> from, const shoal_entit
 EntityType::~EntityType() {
   decoded->destroy_all();
   behaviour.release();
+}
+
+const StoredValue* EntityType::state_shape() const {
+  std::call_once(has_state_shape_, [this] {
+    const auto declared = generation ? read_stored_shapes(generation->stored_shapes()) : std::nullopt;
+    const TypeShapes own = declared ? declared->of(name) : TypeShapes{};
+    const StoredValue* state = own.find({});
+    if (state != nullptr && state->shapes[state->current().shape].kind == "object")
+      state_shape_ = std::make_shared<const StoredValue>(*state);
+  });
+  return state_shape_.get();
 }
 
 }  // namespace shoal::modules

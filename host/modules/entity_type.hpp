@@ -5,6 +5,7 @@
 // [any-thread]
 
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "host/modules/behaviour.hpp"
@@ -14,6 +15,8 @@
 #include "host/modules/known_type.hpp"
 
 namespace shoal::modules {
+
+struct StoredValue;
 
 struct EntityType : KnownType {
   // Runs the type's `configure`. Requires: `type` is one of the generation's validated types. `of_log` is
@@ -33,6 +36,9 @@ struct EntityType : KnownType {
   bool is_ready() const { return !generation || generation->readiness().is_ready(); }
   bool declares_readiness() const { return generation && generation->readiness().is_declared(); }
 
+  // The fields of the state, or null if the module does not declare them. The first call parses them.
+  const StoredValue* state_shape() const;
+
   const std::shared_ptr<const Generation> generation;
   const Behaviour behaviour;
   const EventTable events;
@@ -44,6 +50,10 @@ struct EntityType : KnownType {
   const std::string build;
   // The objects that the type's turns have decoded from replicas.
   const std::shared_ptr<DecodedObjects> decoded = std::make_shared<DecodedObjects>();
+
+ private:
+  mutable std::once_flag has_state_shape_;
+  mutable std::shared_ptr<const StoredValue> state_shape_;
 };
 
 }  // namespace shoal::modules

@@ -349,7 +349,11 @@ class RocksStateStore final : public StateStore {
     rocksdb::Status status;
     for (auto row = rows.begin(); status.ok() && row != rows.end(); ++row) {
       key.replace(prefix_bytes, std::string::npos, row->key);
-      status = row->value ? batch.Put(key, row_value(key, *row->value)) : batch.Delete(key);
+      if (row->is_prefix) {
+        status = delete_prefix(key, batch);
+      } else {
+        status = row->value ? batch.Put(key, row_value(key, *row->value)) : batch.Delete(key);
+      }
     }
     return status;
   }

@@ -203,6 +203,11 @@ void print_files() {
   print("store.version", version_key() + version_value());
   print("store.mark",
         mark_key(shard) + mark_value(shard, {Epoch(1), OwnerId(2), Sequence(5), Sequence(3), Sequence(4)}));
+  if (cluster::active_version() >= cluster::this_build().new_keys.at("types.indexes")) {
+    StoreMark indexed;
+    indexed.index = {7, Sequence(5)};
+    print("store.mark.index", mark_value(shard, indexed));
+  }
   print("store.state", state_key(shard, "a") + state_value(state_key(shard, "a"), {"a", 1, 2, "state"}));
   sample("manifest",
          backup::Manifest{

@@ -74,6 +74,10 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   made.dead_letter_routes = &table.dead_letter_routes;
   made.ownership = ++journals_made << 32U;
   made.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();
+  if (!plan.policy.indexes.empty() && made.requests.has_store) {
+    constexpr std::size_t mib = std::size_t{1024} * 1024;
+    made.changed_id_bytes_max = std::max(mib, 16 * mib / plan.placement->shard_count());
+  }
   if (plan.policy.is_flow) made.keeps = StateRecorder::Keeps::last_state;
   return std::make_unique<ShardJournal>(std::move(made));
 }

@@ -49,7 +49,8 @@ ShardJournal::ShardJournal(Options options)
                      [this](const Turn& turn) { add_part(turn); }}),
       checkpoint_({appender_, ownership_, tables_}, options_.checkpoint_bytes) {
   schedule().intervals = options_.intervals;
-  if (options_.changed_id_bytes_max > 0) changed_ids_ = std::make_unique<ChangedIds>(options_.changed_id_bytes_max);
+  if (options_.changed_id_bytes_max > 0)
+    changed_ids_ = std::make_unique<ChangedIds>(options_.changed_id_bytes_max);
   appender_.report_to(changed_ids_.get());
   if (options_.drops_letters) tables_.emits.drop_oldest_letters();
 }

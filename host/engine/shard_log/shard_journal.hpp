@@ -82,7 +82,7 @@ class ShardJournal {
     std::optional<journal::Decision> decision{};
     std::size_t feed_bytes_max = 0;  // the shard's share of `replica_mib`; 0 unless the type is replicated
     StateRecorder::Keeps keeps = StateRecorder::Keeps::staged_states;
-    EdgeCounters* edges = nullptr;  // may be null
+    EdgeCounters* edges = nullptr;         // may be null
     std::size_t changed_id_bytes_max = 0;  // see ChangedIds; 0 unless the shard has indexes
   };
 

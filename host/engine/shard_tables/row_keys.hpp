@@ -16,6 +16,8 @@ enum class RowTable : char {
   alarm_times = 'a',
   clock_times = 'c',
   key_times = 'e',
+  index_entries = 'i',
+  indexed_values = 'j',
   request_keys = 'k',
   reminders = 'm',
   rows = 'r'
@@ -61,12 +63,15 @@ inline std::string key_after(std::string key) {
   key.push_back('\0');
   return key;
 }
-// The first key after those of the entity's rows.
-inline std::string entity_end(RowTable table, std::string_view entity) {
-  std::string key = stored_key(table, entity, {});
+// The first key after all that begin with this one.
+inline std::string prefix_end(std::string key) {
   while (key.back() == '\xff') key.pop_back();
   key.back() = static_cast<char>(static_cast<unsigned char>(key.back()) + 1);
   return key;
+}
+// The first key after those of the entity's rows.
+inline std::string entity_end(RowTable table, std::string_view entity) {
+  return prefix_end(stored_key(table, entity, {}));
 }
 
 // The stored value of an expiring row begins with this tag and the expiry. A permanent row has them only if

@@ -95,7 +95,8 @@ class Listing(unittest.TestCase):
 
     def test_bad_requests(self):
         host = self.start(plain={"shards": 4})
-        cursor = json.loads(host.get("/v1/listing/stated")[1])["next"]
+        seed(host, "stated", 2)
+        cursor = json.loads(host.get("/v1/listing/stated?limit=1")[1].splitlines()[-1])["next"]
         statuses = {f"stated?cursor={cursor[:-1]}": 400, "stated?cursor=3.3.0..z": 400, "nothing": 404}
         statuses |= {f"plain?cursor={cursor}": 422, "opaque?states=true": 422, "opaque": 200}
         self.assertEqual(statuses, {target: host.get(f"/v1/listing/{target}")[0] for target in statuses})

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include "host/engine/shard_tables/row_keys.hpp"
+
 namespace shoal::engine {
 
 namespace {
@@ -69,6 +71,9 @@ void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark)
   are_rows_outdated_ = !found_mark_.row_counts.empty();
   mark_.checkpoint_begin = found_mark_.checkpoint_begin;
   mark_.checkpoint_end = found_mark_.checkpoint_end;
+  mark_.index = found_mark_.index;
+  ChangedIds* changed = context_.journal->changed_ids();
+  changed == nullptr ? drop_index() : changed->resume(mark_.index.through);
   if (!context_.journal->is_reading_ahead()) return context_.journal->read(choose_start(found_mark_));
   // A reader has asked for the log before the mark was validated. An earlier reader may have advanced it.
   if (found_mark_.resume.begin < start_.begin) discard_store(lost_start);
@@ -182,7 +187,30 @@ bool InactiveStates::has_rows_to_write() const {
 
 bool InactiveStates::has_writes() const {
   return is_store_open() && (!stored_.given_out(stored_.puts()) || appended_checkpoint_ || ended_light_ ||
-                             is_store_outdated_ || has_rows_to_write());
+                             is_store_outdated_ || index_write_ || has_rows_to_write());
+}
+
+void InactiveStates::write_index(std::vector<journal::RowWrite> rows, const journal::IndexMark& mark) {
+  index_write_ = {std::move(rows), mark, context_.journal->needed()};
+}
+
+void InactiveStates::drop_index() {
+  index_write_.reset();
+  if (mark_.index.definition == 0) return;
+  index_write_ = IndexWrite{
+      {{table_begin(RowTable::index_entries), {}, true}, {table_begin(RowTable::indexed_values), {}, true}},
+      {}};
+}
+
+// No write may precede the first replayed record, which decides whether the stored rows are kept.
+bool InactiveStates::add_index_write(journal::StoreWrite& next) {
+  if (!index_write_ || !context_.is_open() || index_write_->needs > context_.journal->committed())
+    return false;
+  next.rows.insert(next.rows.end(), std::make_move_iterator(index_write_->rows.begin()),
+                   std::make_move_iterator(index_write_->rows.end()));
+  mark_.index = std::exchange(index_write_, std::nullopt)->mark;
+  last_index_write_ = writes_ + 1;
+  return true;
 }
 
 bool InactiveStates::write_back_rows(double share) {
@@ -250,10 +278,18 @@ bool InactiveStates::write_some() {
     mark_.row_counts = std::move(rows_write_->counts);
     is_due = true;
   }
+  is_due = add_index_write(next) || is_due;
   is_due = advance_mark(committed) || is_due;
   next.drops_earlier = std::exchange(is_store_outdated_, false);
   if (!is_due && !next.drops_earlier) return false;
   next.drops_rows = std::exchange(are_rows_outdated_, false) && !next.drops_earlier;
+  if (next.drops_earlier || next.drops_rows) {
+    // The indexes are rows too. This write's entries may stay, so the mark's definition does.
+    mark_.index.through = {};
+    index_write_.reset();
+    if (context_.journal->changed_ids() == nullptr) mark_.index = {};
+    if (ChangedIds* changed = context_.journal->changed_ids()) changed->lose();
+  }
   mark_.committed = journal::Sequence{committed};
   mark_.state_count = stored_.stored_count();
   next.of = store_shard();
@@ -299,6 +335,7 @@ void InactiveStates::clear() {
   appended_checkpoint_.reset();
   ended_light_.reset();
   rows_write_.reset();
+  index_write_.reset();
   mark_ = {};
   replayed_ = {};
   is_start_unchecked_ = is_resumed_ = false;

@@ -115,6 +115,14 @@ class InactiveStates {
   bool write_back_rows(double share);
   // Whether a write of rows is pending, or there is more to write besides what eviction finds.
   bool has_rows_to_write() const;
+  // Adds changes of the indexes to a write, once the turns so far are committed. Requires: the shard is open,
+  // and no such write is pending.
+  void write_index(std::vector<journal::RowWrite> rows, const journal::IndexMark& mark);
+  // Deletes the stored indexes, if there are any, and cancels a write of them that has not been issued.
+  void drop_index();
+  bool is_writing_index() const { return index_write_ || written_ < last_index_write_; }
+  // The mark that the issued writes leave.
+  const journal::IndexMark& index_mark() const { return mark_.index; }
   // Whether `write` or `write_back_rows` has anything to do, now or after a commit.
   bool has_writes() const;
   // Writes committed states and rows to the store, as far as the limit on unfinished writes allows.
@@ -160,7 +168,14 @@ class InactiveStates {
     std::uint64_t number = 0;  // of the StoreWrite; 0 until it is issued
   };
 
+  struct IndexWrite {
+    std::vector<journal::RowWrite> rows;
+    journal::IndexMark mark;
+    std::uint64_t needs = 0;
+  };
+
   journal::StoreShard store_shard() const;
+  bool add_index_write(journal::StoreWrite& next);
   journal::ReadFrom choose_start(const journal::StoreMark& mark);
   void check_start(const journal::RecordHeader& first);
   bool write_some();
@@ -183,6 +198,8 @@ class InactiveStates {
   std::optional<journal::Epoch> needed_epoch_;
   std::optional<EndedLight> ended_light_;
   std::optional<RowsWrite> rows_write_;
+  std::optional<IndexWrite> index_write_;  // until it is issued
+  std::uint64_t last_index_write_ = 0;
   journal::StoreMark mark_;        // the mark for the next write
   journal::StoreMark found_mark_;  // the mark with which the store was opened
   std::optional<AppendedCheckpoint> appended_checkpoint_;

@@ -45,6 +45,7 @@ void Generations::follow(const modules::Rollout& rollout) {
   share_ = rollout.new_type ? rollout.share : 0;
   has_stand_ins_ = needs_stand_ins();
   ++attempt_;
+  if (rollout.new_type) ++replacements_;
   if (rollout.old_type) known_ = known_type_of(rollout, known_.get());
 }
 

@@ -106,6 +106,8 @@ class Generations {
   }
   // A counter that increases with each rollout.
   std::uint32_t attempt() const { return attempt_; }
+  // Likewise, for the rollouts in which entities may change their generation.
+  std::uint32_t replacements() const { return replacements_; }
 
   Usage& usage(Side side) { return sides_[side].usage; }
   void sample_turn(const Entity& entity, std::int64_t duration_ns);
@@ -145,6 +147,7 @@ class Generations {
   std::optional<Side> trial_side_;
   std::uint32_t share_ = 0;
   std::uint32_t attempt_ = 0;
+  std::uint32_t replacements_ = 0;
   std::shared_ptr<const modules::KnownType> known_;
   std::array<Place, 2> sides_;
   std::vector<std::uint64_t> stand_ins_;

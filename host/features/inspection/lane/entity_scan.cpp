@@ -15,7 +15,6 @@ constexpr std::uint64_t entities_per_gathering = 256;
 constexpr std::size_t line_bytes_beside = 64;
 // A busy lane returns short pages, so that their requests do not time out.
 constexpr std::int64_t scan_pass_ns = 1'000 * ns_per_ms;
-constexpr std::int64_t entity_wait_ns = 10'000 * ns_per_ms;
 
 // The end of a range of tags that holds about `wanted` of `population` entities.
 std::uint64_t tag_after(std::uint64_t first, std::uint64_t wanted, std::uint64_t population) {
@@ -31,29 +30,58 @@ std::size_t bytes_of_line(const EntityScan::Line& line) {
   return line_bytes_beside + 3 * line.at.id.size() + line.text.size();  // the id is percent-encoded
 }
 
+EntityReader::Wants wants_of(const management::ListingRequest& request) {
+  using enum EntityReader::Wants;
+  return request.reads_fields() ? stored_states : request.has_states ? states : ids;
+}
+
 }  // namespace
 
+Error not_listable(const std::string& type) {
+  return error(ErrorCode::unavailable, "a shard of type {} is not open: see 'shoal why'", type);
+}
+
+Result<bool> next_ids(Shard& shard, LaneContext& ctx, EntityScan::Position& from,
+                      std::vector<std::string>& ids) {
+  EntityScan scan({.type = shard.type().name, .limit = entities_per_gathering}, from);
+  // A scan for ids never waits for an entity.
+  for (;;) {
+    SHOAL_TRY(step, scan.step(&shard, ctx.turn));
+    if (step != ScanStep::ended) continue;
+    if (!scan.needs_store()) break;
+    if (const Result<void> read = scan.read_store(ctx.store->state_store()); !read) {
+      shard.journal()->store().fail(read.error().message);
+      SHOAL_TRYV(check_store(shard));
+    }
+  }
+  for (EntityScan::Line& line : scan.take_lines()) ids.push_back(std::move(line.at.id));
+  from = scan.end();
+  return from.tag == EntityScan::Position::tag_end;
+}
+
 EntityScan::EntityScan(management::ListingRequest request, Position from)
-    : request_(std::move(request)), from_(std::move(from)), gathered_tag_(from_.tag) {}
+    : request_(std::move(request)),
+      from_(std::move(from)),
+      gathered_tag_(from_.tag),
+      reader_(wants_of(request_)) {}
 
 Result<void> EntityScan::begin(Shard& shard) {
   const Generations& generations = shard.generations();
-  if (request_.has_states && !generations[generations.side_of(0)].behaviour.describes()) {
+  if (wants_of(request_) != EntityReader::Wants::ids &&
+      !generations[generations.side_of(0)].behaviour.describes()) {
     return error(ErrorCode::refused, "type {} does not describe its state: list only its ids",
                  shard.type().name);
   }
   const std::uint64_t stored = shard.states().ledger().stored_count();
   end_ = {tag_after(from_.tag, entities_per_page, std::max(count_in_memory(shard), stored))};
-  if (from_.row && request_.has_states && shard.is_durable()) candidates_.push_back({from_});
+  if (from_.row && lists_rows(shard)) candidates_.push_back({from_});
   return success();
 }
 
 Result<EntityScan::Step> EntityScan::step(Shard* shard, const Turn& turn) {
-  const std::uint64_t ownership = shard != nullptr && shard->is_durable() ? shard->journal()->ownership() : 0;
-  if (shard == nullptr || !shard->is_open() || shard->is_closing() ||
-      ownership != ownership_.value_or(ownership))
-    return error(ErrorCode::unavailable, "a shard of type {} is not open: see 'shoal why'", request_.type);
-  if (!std::exchange(ownership_, ownership)) SHOAL_TRYV(begin(*shard));
+  if (!is_listable(shard) || (ownership_ && ownership_ != ownership_of(*shard)))
+    return not_listable(request_.type);
+  if (!std::exchange(ownership_, ownership_of(*shard))) SHOAL_TRYV(begin(*shard));
   if (!pass_.began_ns) pass_.began_ns = turn.steady_now_ns();
   if (candidates_.empty()) {
     // Entities that have only rows are not counted, so the range may be much too large for one page.
@@ -70,9 +98,11 @@ Result<EntityScan::Step> EntityScan::step(Shard* shard, const Turn& turn) {
   }
   if (next.at.row) {
     visit_row(*shard, next.at);
-  } else if (const bool has_waited = waits_since_ns_.has_value(); !visit_entity(*shard, turn, next)) {
-    // The lane must run another round, to submit a request to the pool.
-    return has_waited ? Step::waits : Step::worked;
+  } else {
+    std::optional<Line> line;
+    if (const Step step = reader_.visit(*shard, turn, next.at, next.stored, line); step != Step::ended)
+      return step;
+    if (line) add(std::move(*line));
   }
   advance(*shard);
   return Step::worked;
@@ -87,7 +117,7 @@ bool EntityScan::is_full(const Turn& turn) const {
 Result<EntityScan::Step> EntityScan::end_pass(Shard& shard) {
   SHOAL_TRYV(check_store(shard));
   candidates_.clear();
-  waits_since_ns_.reset();
+  reader_.cancel();
   gathered_tag_ = Position::tag_end;
   if (memory_lines_) return Step::ended;
   memory_lines_ = lines_.size();
@@ -102,7 +132,7 @@ void EntityScan::gather(Shard& shard) {
                                                              count_in_memory(shard)))};
   std::vector<std::pair<std::uint64_t, std::string>> ids;
   const auto take = [&ids](std::uint64_t tag, std::string_view id) { ids.emplace_back(tag, id); };
-  if (shard.is_durable()) range.end = for_each_id_with_rows(shard, range, take);
+  if (shard.is_durable() && !request_.reads_fields()) range.end = for_each_id_with_rows(shard, range, take);
   shard.entities().for_each_id(range, take);
   shard.states().ledger().for_each_id(range, take);
   shard.unrecovered().for_each_id(range, take);
@@ -115,53 +145,6 @@ void EntityScan::gather(Shard& shard) {
   gathered_tag_ = range.end;
 }
 
-bool EntityScan::visit_entity(Shard& shard, const Turn& turn, const Candidate& candidate) {
-  const Position& at = candidate.at;
-  const std::uint64_t hash = hash_of(at.id);
-  const Entity* entity = shard.entities().find(at.id, hash);
-  const bool is_active = entity != nullptr && shard.entities().is_active(*entity);
-  const Side side = is_active ? entity->side() : shard.generations().side_of(hash);
-  const std::uint32_t version = shard.generations()[side].behaviour.state_version();
-  const auto list = [&](const auto& describe) {
-    request_.has_states ? add(at, describe(), version) : add({at});
-    return true;
-  };
-  if (is_active && shard.blocks() && request_.has_states) return visit_in_pool(shard, turn, at, version);
-  if (is_active) return list([&] { return shard.describe(at.id); });
-  if (!shard.is_durable()) return true;
-  if (const FailureBudget::Parked* unreadable = shard.unrecovered().find(at.id))
-    return list([&] { return error(ErrorCode::failed, unreadable->reason); });
-  if (entity != nullptr && shard.entities().is_reloading(*entity))
-    return gives_up(turn, at, "the entity has failed, and its state is still being read from the log");
-  const StoredStates& states = shard.states().ledger();
-  if (const auto state = states.peek(at.id, hash); state && state->revision > 0)
-    return list([&] { return shard.describe(turn, journal::copy_of(*state)); });
-  if (states.is_in_store(at.id, hash))
-    return !candidate.stored || list([&] { return shard.describe(turn, *candidate.stored); });
-  if (shard.journal()->rows().has(at.id) || shard.journal()->reminders().has(at.id)) add({at});
-  return true;
-}
-
-bool EntityScan::visit_in_pool(Shard& shard, const Turn& turn, const Position& at,
-                               std::uint32_t state_version) {
-  if (from_pool_ == nullptr) {
-    from_pool_ = std::make_shared<std::optional<Result<std::string>>>();
-    shard.describe(at.id, [slot = from_pool_](Result<std::string> found) { *slot = std::move(found); });
-  }
-  if (!*from_pool_) return gives_up(turn, at, "the entity or its thread pool is busy with a long turn");
-  Result<std::string>& found = **from_pool_;
-  if (found || found.error().code != ErrorCode::not_found) add(at, std::move(found), state_version);
-  return true;
-}
-
-// One stuck entity must not hide all that follow it.
-bool EntityScan::gives_up(const Turn& turn, const Position& at, const char* why) {
-  if (!waits_since_ns_) waits_since_ns_ = turn.steady_now_ns();
-  if (turn.steady_now_ns() - *waits_since_ns_ < entity_wait_ns) return false;
-  add(request_.has_states ? Line{at, Line::Kind::failed, why} : Line{at});
-  return true;
-}
-
 void EntityScan::visit_row(Shard& shard, const Position& at) {
   const Row* row = shard.journal()->rows().find(at.id, *at.row);
   if (row == nullptr) return;
@@ -172,11 +155,9 @@ void EntityScan::visit_row(Shard& shard, const Position& at) {
 
 // The first pass lists all rows, including those that it has to read from the store.
 void EntityScan::advance(const Shard& shard) {
-  waits_since_ns_.reset();
-  from_pool_.reset();
   Position& at = candidates_.front().at;
   const Row* row = nullptr;
-  if (request_.has_states && shard.is_durable() && !memory_lines_) {
+  if (lists_rows(shard) && !memory_lines_) {
     const shoal_seek seek = at.row ? SHOAL_SEEK_AFTER : SHOAL_SEEK_AT_OR_AFTER;
     row = shard.journal()->rows().seek(at.id, at.row.value_or(""), seek);
   }
@@ -188,11 +169,6 @@ void EntityScan::add(Line line) {
   pass_.bytes += bytes_of_line(line);
   if (!line.at.row) ++pass_.entities;
   lines_.push_back(std::move(line));
-}
-
-void EntityScan::add(const Position& at, Result<std::string> description, std::uint32_t state_version) {
-  if (!description) return add({at, Line::Kind::failed, description.error().message});
-  add({at, Line::Kind::described, std::move(description).value(), state_version});
 }
 
 Result<void> EntityScan::read_store(journal::StateStore& store) {

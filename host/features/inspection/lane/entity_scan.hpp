@@ -1,6 +1,6 @@
 #pragma once
 // EntityScan collects one page of a shard's entities, in small steps and without activating any of them.
-// ../listing.md explains the order, and why the memory is scanned before the state store.
+// ../README.md explains the order, and why the memory is scanned before the state store.
 //
 //   step … ─► (needs_store) read_store ─► step … ─► take_lines
 //
@@ -9,13 +9,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "host/api/listing.hpp"
-#include "host/engine/entities/shard.hpp"
-#include "journal/state_store.hpp"
+#include "host/engine/context/lane_context.hpp"
+#include "host/features/inspection/lane/entity_reader.hpp"
 
 namespace shoal::engine {
 
@@ -26,17 +25,10 @@ class EntityScan {
   // A pass ends with the line that reaches this size.
   static constexpr std::size_t page_bytes = 1024 * 1024;
 
-  // An entity, or one of its rows.
-  struct Line {
-    enum class Kind : std::uint8_t { bare, described, failed };
+  using Line = EntityReader::Line;
+  using Step = ScanStep;
 
-    Position at;
-    Kind kind = Kind::bare;
-    std::string text{};  // the module's description, which is not validated; or why there is none
-    std::uint32_t state_version = 0;
-  };
-  enum class Step : std::uint8_t { worked, waits, ended };
-
+  // The request's conditions are not evaluated.
   EntityScan(management::ListingRequest request, Position from);
 
   // Gathers a few hundred ids, or visits one entity or row. Fails with `unavailable` if the shard is null, is
@@ -70,14 +62,12 @@ class EntityScan {
   bool is_full(const Turn& turn) const;
   Result<Step> end_pass(Shard& shard);
   void gather(Shard& shard);
-  // These two functions return false if the entity has to be visited again later.
-  bool visit_entity(Shard& shard, const Turn& turn, const Candidate& candidate);
-  bool visit_in_pool(Shard& shard, const Turn& turn, const Position& at, std::uint32_t state_version);
-  bool gives_up(const Turn& turn, const Position& at, const char* why);
   void visit_row(Shard& shard, const Position& at);
   void advance(const Shard& shard);
   void add(Line line);
-  void add(const Position& at, Result<std::string> description, std::uint32_t state_version);
+  bool lists_rows(const Shard& shard) const {
+    return request_.has_states && !request_.reads_fields() && shard.is_durable();
+  }
 
   const management::ListingRequest request_;
   const Position from_;
@@ -89,9 +79,22 @@ class EntityScan {
   std::deque<Line> lines_;
   std::optional<std::size_t> memory_lines_;  // set when the first pass has ended
   std::optional<journal::LogShard> store_shard_;
-  std::optional<std::int64_t> waits_since_ns_;
-  // Receives a description from the pool of a blocking type. Null unless one has been requested.
-  std::shared_ptr<std::optional<Result<std::string>>> from_pool_;
+  EntityReader reader_;
 };
+
+// Whether the shard, which may be null, can be listed; and the error if not.
+inline bool is_listable(const Shard* shard) {
+  return shard != nullptr && shard->is_open() && !shard->is_closing();
+}
+Error not_listable(const std::string& type);
+// Changes when the shard is reopened.
+inline std::uint64_t ownership_of(const Shard& shard) {
+  return shard.is_durable() ? shard.journal()->ownership() : 0;
+}
+
+// Appends the ids of at most 256 entities from `from` on, and advances that. Returns true at the end of the
+// shard. It waits for the store, and fails like EntityScan::step. [lane]
+Result<bool> next_ids(Shard& shard, LaneContext& ctx, EntityScan::Position& from,
+                      std::vector<std::string>& ids);
 
 }  // namespace shoal::engine

@@ -12,23 +12,23 @@
 
 namespace shoal::engine {
 
-class EntityScan;
+class IndexRun;
+class LaneListing;
 
 class ScanRun : public LanePart {
  public:
-  static constexpr std::size_t jobs_max = 16;
+  static constexpr std::size_t jobs_max = 64;
 
-  // One pass of a scan. After the last pass, `done` waits until all that the scan has seen is committed.
+  // Runs a listing until it needs the store, or has ended and all that it has seen is committed.
   struct Job {
-    TypeNumber type;
-    ShardId shard;
-    std::shared_ptr<EntityScan> scan;
+    std::shared_ptr<LaneListing> listing;
     std::function<void(Result<void>)> done;
   };
 
-  ScanRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+  ScanRun(LaneContext& ctx, Outflow& outflow, IndexRun& indexes)
+      : ctx_(ctx), outflow_(outflow), indexes_(indexes) {}
 
-  // The job fails like EntityScan::step, or with `overloaded` if the lane has `jobs_max` of them.
+  // The job fails like LaneListing::step, or with `overloaded` if the lane has `jobs_max` of them.
   void add(Job job);
   // Returns false if there was nothing to do.
   bool run(LaneLoad) override { return !jobs_.empty() && run_slice(); }
@@ -36,9 +36,11 @@ class ScanRun : public LanePart {
 
  private:
   bool run_slice();
+  void await_commits(Job job);
 
   LaneContext& ctx_;
   Outflow& outflow_;
+  IndexRun& indexes_;
   std::deque<Job> jobs_;
 };
 

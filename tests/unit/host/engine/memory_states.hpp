@@ -51,9 +51,11 @@ class MemoryStates final : public journal::StateStore {
     Shard& into = shards_[shard];
     into.mark = mark;
     if (batch.drops_rows) into.rows.clear();
-    for (const auto& [key, value] : batch.rows) {
-      into.rows.erase(key);
-      if (value) into.rows.emplace(key, *value);
+    for (const journal::RowWrite& row : batch.rows) {
+      if (row.is_prefix)
+        std::erase_if(into.rows, [&](const auto& one) { return one.first.starts_with(row.key); });
+      into.rows.erase(row.key);
+      if (row.value) into.rows.emplace(row.key, *row.value);
     }
     for (const journal::StoredState& state : batch.states) {
       into.states[std::string(state.entity)] = journal::copy_of(state);

@@ -38,6 +38,16 @@ class RocksRowsTest : public RocksStateStoreTest {
   const LogShard next_shard_{stored_shard.type, ShardId(4)};
 };
 
+TEST_F(RocksRowsTest, APrefixDeletesOnlyTheEarlierRowsOfItsShardThatBeginWithIt) {
+  const std::string other(row_prefix_bytes, 'l');
+  write_rows({{key_, "earlier"}}, next_shard_);
+  write_rows({{key_, "earlier"}, {other, "kept"}, {"k", {}, true}, {key_ + "2", "later"}});
+  EXPECT_EQ(row(), std::nullopt);
+  EXPECT_EQ(row(next_shard_), "earlier");
+  EXPECT_EQ(store_->read_row(stored_shard, other).value(), "kept");
+  EXPECT_EQ(store_->read_row(stored_shard, key_ + "2").value(), "later");
+}
+
 TEST_F(RocksRowsTest, ReadsAndScansAreAsInAMap) {
   std::mt19937 random(20270103);
   const auto some_key = [&random](std::size_t prefix) {

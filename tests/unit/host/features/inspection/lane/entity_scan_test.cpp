@@ -5,6 +5,7 @@
 #include <random>
 
 #include "host/engine/inputs/due_turns.hpp"
+#include "host/features/inspection/lane/lane_listing.hpp"
 #include "host/features/inspection/lane/scan_run.hpp"
 #include "journal/store/store_queue.hpp"
 #include "tests/unit/host/engine/inputs/delivery_part.hpp"
@@ -21,15 +22,17 @@ class EntityScanPart : public DeliveryPart {
     for (std::size_t number = 0; number < count; ++number) tell(id_of(number), "x");
     run_for_ms(0);
   }
-  std::shared_ptr<EntityScan> start_scan() {
-    auto scan =
-        std::make_shared<EntityScan>(management::ListingRequest{"fake", true}, EntityScan::Position{});
-    scans_.add({type_, ShardId{0}, scan, [this](Result<void> pass) { passes_.push_back(std::move(pass)); }});
+  std::shared_ptr<LaneListing> start_scan() {
+    const auto query =
+        std::make_shared<const management::ListingQuery>(management::ListingQuery{{"fake", true}, {1}});
+    auto scan = std::make_shared<LaneListing>(query, type_, std::vector{ShardId{0}});
+    scans_.add({scan, [this](Result<void> pass) { passes_.push_back(std::move(pass)); }});
     return scan;
   }
 
   MemoryStates states_;
-  ScanRun scans_{ctx_, outflow_};
+  IndexRun indexes_{ctx_};
+  ScanRun scans_{ctx_, outflow_, indexes_};
   std::vector<Result<void>> passes_;
 };
 
@@ -88,7 +91,7 @@ TEST_F(EntityScanPart, APageWaitsForTheCommit) {
   EXPECT_TRUE(passes_.empty());
   work();
   ASSERT_TRUE(passes_.at(0));
-  EXPECT_EQ(scan->take_lines().at(0).text, "1");
+  EXPECT_THAT(scan->page().write(), testing::StartsWith(R"({"id":"a0","state":1,)"));
 }
 
 TEST_F(EntityScanPart, ASlowScanYieldsAndReturnsAShortPage) {
@@ -99,14 +102,14 @@ TEST_F(EntityScanPart, ASlowScanYieldsAndReturnsAShortPage) {
   std::size_t slices = 0;
   while (scans_.run(LaneLoad::idle)) ++slices;
   ASSERT_TRUE(passes_.at(0));
-  EXPECT_THAT(scan->take_lines().size(), testing::AllOf(testing::Gt(0U), testing::Lt(slices)));
-  EXPECT_LT(scan->end().tag, EntityScan::Position::tag_end);
+  EXPECT_THAT(scan->page().entities(), testing::AllOf(testing::Gt(0U), testing::Lt(slices)));
+  EXPECT_TRUE(scan->page().end());
 }
 
 TEST_F(EntityScanPart, APageFailsIfItsShardIsReopened) {
   open_durable();
   fill(2);
-  ASSERT_TRUE(start_scan()->step(&shard(), ctx_.turn));
+  ASSERT_TRUE(start_scan()->step(ctx_, indexes_));
   close(0);
   open(0);
   ASSERT_TRUE(shard().is_open());

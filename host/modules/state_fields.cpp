@@ -1,0 +1,97 @@
+#include "host/modules/state_fields.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "host/modules/stored_shapes.hpp"
+
+namespace shoal::modules {
+
+namespace {
+
+using management::ValueKind;
+
+struct DeclaredField {
+  const Shape* shape = nullptr;  // null if the field can have any value
+  bool may_be_null = false;
+};
+
+std::string member_names(const Shape& shape, std::string_view prefix = {}) {
+  std::string names;
+  for (const Shape::Member& member : shape.members)
+    names.append(names.empty() ? "" : ", ").append(prefix).append(member.name);
+  return names;
+}
+
+ValueKind kind_of_shape(const Shape& shape) {
+  const std::string& kind = shape.kind;
+  if (kind == "none") return ValueKind::null;
+  if (kind == "boolean") return ValueKind::boolean;
+  if (kind == "integer" || kind == "float" || kind == "double") return ValueKind::number;
+  return kind == "string" || kind == "time" || kind == "enum" ? ValueKind::string : ValueKind::composite;
+}
+
+Result<DeclaredField> find_declared(const EntityType& type, std::string_view path, FieldUse use) {
+  const StoredValue* state = type.state_shape();
+  if (state == nullptr) return DeclaredField{};
+  const auto shape_at = [&](std::optional<std::uint32_t> at) { return at ? &state->shapes[*at] : nullptr; };
+  DeclaredField field{shape_at(state->current().shape)};
+  for (std::size_t at = 0;;) {
+    if (field.shape != nullptr && field.shape->kind == "optional")
+      field = {shape_at(field.shape->element), true};
+    if (field.shape == nullptr || field.shape->kind == "any" || field.shape->kind == "variant")
+      return DeclaredField{};
+    if (at > path.size()) break;
+    const Shape& parent = *field.shape;
+    const std::string_view prefix = path.substr(0, at);
+    const std::string_view name = path.substr(at, path.find('.', at) - at);
+    at += name.size() + 1;
+    if (parent.kind == "dictionary") {
+      field = {shape_at(parent.element), true};
+      continue;
+    }
+    const auto member = std::ranges::find(parent.members, name, &Shape::Member::name);
+    if (parent.kind != "object" || member == parent.members.end()) {
+      const Shape& known = parent.kind == "object" ? parent : *shape_at(state->current().shape);
+      return error(ErrorCode::invalid_argument, "type {} has no field \"{}\": use one of {}", type.name, path,
+                   member_names(known, parent.kind == "object" ? prefix : ""));
+    }
+    field.shape = shape_at(member->shape);
+  }
+  if (use == FieldUse::shown || kind_of_shape(*field.shape) != ValueKind::composite) return field;
+  const bool is_object = field.shape->kind == "object";
+  return error(ErrorCode::invalid_argument, "the field \"{}\" of type {} is not a single value: use {}", path,
+               type.name,
+               is_object ? "one of " + member_names(*field.shape, std::string(path) + ".") : "another");
+}
+
+}  // namespace
+
+Result<void> check_field(const EntityType& type, std::string_view path, FieldUse use) {
+  SHOAL_TRYV(find_declared(type, path, use));
+  return success();
+}
+
+Result<void> check_condition(const EntityType& type, const management::Condition& condition) {
+  const ValueKind given = management::kind_of_key(condition.key);
+  const bool is_null = given == ValueKind::null;
+  SHOAL_TRY(field, find_declared(type, condition.field, is_null ? FieldUse::shown : FieldUse::compared));
+  if (field.shape == nullptr || (is_null && field.may_be_null)) return success();
+  const Shape& shape = *field.shape;
+  std::string expected;
+  if (shape.kind == "enum") {
+    if (std::ranges::count(shape.members, condition.value, &Shape::Member::name) > 0) return success();
+    expected = "one of " + member_names(shape);
+  } else if (shape.kind == "time") {
+    if (management::is_utc_time(condition.value)) return success();
+    expected = "a time in UTC, such as 2026-03-01T12:00:00Z";
+  } else {
+    if (kind_of_shape(shape) == given) return success();
+    expected = management::text_of(kind_of_shape(shape));
+    if (shape.kind == "string") expected += ", which may need double quotes";
+  }
+  return error(ErrorCode::invalid_argument, "the field \"{}\" of type {} cannot be {}: compare it with {}",
+               condition.field, type.name, condition.value, expected);
+}
+
+}  // namespace shoal::modules
