@@ -1,5 +1,5 @@
-"""Goal: the C++ modules in the previous release's manual, template and examples compile with this SDK. Method:
-they are taken from the Git history, each version of a page's files as its reader would save it."""
+"""Goal: the C++ modules in the previous release's manual, template and examples compile with this SDK.
+Method: they are taken from the Git history, each version of a page's files as its reader would save it."""
 
 import concurrent.futures
 import os

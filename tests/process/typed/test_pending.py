@@ -1,11 +1,13 @@
-"""Goal: a pending ask reaches its named handler after a crash, a move and a hot-load, and a version that lacks
-the handler is refused. Method: buyers retry their asks until the test opens the shop."""
+"""Goal: a pending ask reaches its named handler after a crash, a move and a hot-load, and a version that
+lacks the handler is refused. Method: buyers retry their asks until the test opens the shop."""
 
+import tempfile
 import unittest
 
 from shops import application, module
 
 import shoal_host  # isort: skip
+from cluster_hosts import PATIENT, Cluster  # isort: skip
 
 IDS = "abcdefgh"
 
@@ -35,6 +37,16 @@ class Pending(unittest.TestCase):
         self.assertIn("lacks the handler of the reminders 'review'", refusal)
         host.apply(with_buyer("BUYER_REFACTORED"))
         self.open_shop(host)
+
+    def test_a_move(self):
+        journal = {"journal": {"directory": self.enterContext(tempfile.TemporaryDirectory())}}
+        cluster = Cluster("ab", seeds=2, cluster=PATIENT, tables=with_buyer("BUYER") | journal)
+        self.addCleanup(cluster.close)
+        first, second = cluster.start().wait_up().hosts
+        first.wait(lambda: first.open_shards("buyer"), "the host has buyers")
+        self.buy(second)
+        self.assertEqual(0, first.stop())
+        self.open_shop(second)
 
     def test_asks_by_name_need_on_reply(self):
         host = self.enterContext(
