@@ -28,6 +28,7 @@ import kafka_rows  # noqa: E402
 import large_rows  # noqa: E402
 import local_rows  # noqa: E402
 import python_rows  # noqa: E402
+import query_rows  # noqa: E402
 import repair_rows  # noqa: E402
 import replica_rows  # noqa: E402
 import requirements  # noqa: E402
@@ -52,6 +53,7 @@ GROUPS = {
     "large": large_rows.measure,
     "local": local_rows.measure,
     "python": python_rows.measure,
+    "queries": query_rows.measure,
     "repair": repair_rows.measure,
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
@@ -72,6 +74,7 @@ SINGLE_ROWS = {
     "kafka": kafka_rows.ROWS,
     "large": large_rows.ROWS,
     "python": python_rows.ROWS,
+    "queries": query_rows.ROWS,
     "repair": repair_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,

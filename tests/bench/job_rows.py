@@ -96,7 +96,7 @@ class JobRuns(Runs):
     def raw_stats(self):
         return float(self.program("raw_stats", "flights", PARTITIONS, *self.steady_part))
 
-    def job(self, name):
+    def job(self, name, **more):
         """Each entity's count is checked at the end."""
         is_rekey = name == "rekey"
         keys = (one["origin"] + one["dest"] if is_rekey else one["tailnum"] for one in self.flights)
@@ -112,7 +112,7 @@ class JobRuns(Runs):
             "once": ({"outputs": "exactly_once"}, outputs_acknowledged),
         }.get(name, ({}, records_done))
         with self.new_topic() as out:
-            host = self.durable_host(name, "flights", {"out": out}, "flight", **settings)
+            host = self.durable_host(name, "flights", {"out": out}, "flight", **settings, **more)
             return self.rate([host], *self.steady_part, progress, check=check)
 
     def blocking(self):
