@@ -32,7 +32,7 @@ class Failover(unittest.TestCase):
         cluster.feed_rows((f"N{number}", "EWR", 1) for number in range(310))
         browser.wait_for("310 active entities", "310 stored entities")
         for tailnum in ("N1", "N2", "N309"):
-            self.assertEqual(0, first.shoal("entity", "erase", "aircraft", tailnum, "--yes")[0])
+            self.assertEqual(0, first.shoal("entity", "erase", "aircraft", tailnum)[0])
         browser.wait_for("307 stored entities")
         found = [first.call("GET", f"/v1/why?about=aircraft+{one}")["found"] for one in ("N1", "N3")]
         self.assertEqual([False, True], found)

@@ -1,7 +1,6 @@
 """Goal: the dashboard runs in a browser, and says what is true: in its headline, its counts, its search and
 its table of entities. Method: Chromium shows three hosts with a few flights, which `shoal why` also sees."""
 
-import json
 import re
 import shlex
 import unittest
@@ -36,7 +35,7 @@ class Page(unittest.TestCase):
     def test_the_headline_outlasts_a_dead_letter_and_leads_to_its_cause(self):
         self.browser.open(self.url, "3 of 3 hosts")
         self.cluster.feed_flights("NA", "JFK", [1])
-        self.browser.wait_for("Rejecting some input", "0 dead letters/s")
+        self.browser.wait_for("Rejecting some input", "\n0 dead letters/s")
         self.browser.find("h1 a").click()
         self.browser.wait_for("Timeline\n", "the flight has no tail number")
 
@@ -61,7 +60,7 @@ class Page(unittest.TestCase):
         self.assertEqual(["1 issue"], self.browser.texts("h1"))
         self.assertIn("type aircraft has 3 parked entities\n", self.shoal("why", code=10))
         self.assertIn("has 1 parked entity on host host-2\n", self.shoal("why", "host-2", code=10))
-        for parked in json.loads(self.shoal("entity", "parked", "aircraft", "--json"))["parked"]:
+        for parked in self.host.call("GET", "/v1/parked/aircraft")["parked"]:
             self.shoal(*shlex.split(re.search("`shoal (.*)`", parked["reason"])[1]))
         self.host.wait(lambda: self.host.shoal("why")[0] == 0, "the advised commands have unparked them")
         self.host.wait(lambda: not self.host.call("GET", "/v1/overview")["issues"], "the overview knows it")
