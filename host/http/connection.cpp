@@ -235,10 +235,9 @@ void Connection::respond_or_retry(Response response) {
   set_deadline(Clock::now() + attempt_interval);
 }
 
-// Subscribers cannot be evicted, so a quarter of the connections is kept for other requests.
 void Connection::subscribe(std::shared_ptr<Subscription> subscription) {
   subscription_ = std::move(subscription);
-  const std::size_t subscriptions_max = server_.options.connections_max * 3 / 4;
+  const std::size_t subscriptions_max = followers_max(server_.options.connections_max);
   if (++server_.subscriptions > subscriptions_max) {
     return refuse(
         problem(error(ErrorCode::overloaded,

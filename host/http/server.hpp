@@ -51,6 +51,9 @@ struct ServerOptions {
   std::function<bool(std::string_view name)> is_type{};
 };
 
+// Followers cannot be evicted, so a quarter of a port's connections is kept for other requests.
+constexpr std::size_t followers_max(std::size_t connections_max) { return connections_max * 3 / 4; }
+
 // `start` binds the port, and the server runs until it is stopped or destroyed. The routes must outlive the
 // server. A callback that arrives after the server has stopped is ignored.
 class Server {

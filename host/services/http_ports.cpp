@@ -209,6 +209,13 @@ void HttpPorts::add_warnings(std::vector<management::HealthIssue>& issues) const
   }
   const std::lock_guard lock(mutex_);
   if (!issues_.expiry.message.empty() && !issues_.has_expired) issues.push_back(issues_.expiry);
+  if (!ingress_) return;
+  const management::IngressStatus port = ingress_->status();
+  if (port.followers > 0 && port.followers >= management::followers_max(port.connections_max)) {
+    issues.push_back(
+        {.code = "followers_full",
+         .message = fmt::format("the ingress has {} followers, and refuses more", port.followers)});
+  }
 }
 
 }  // namespace shoal::control

@@ -27,6 +27,7 @@ class Stream:
     def __init__(self, connection, kind, name, token=None):
         headers = {} if token is None else {"Authorization": f"Bearer {token}"}
         connection.request("GET", states_path(kind, name), headers=headers)
+        self.connection = connection
         self.response = connection.getresponse()
         self.status = self.response.status
         self.totals = []
@@ -62,3 +63,4 @@ class Stream:
 
     def __exit__(self, *_):
         self.response.close()
+        self.connection.close()

@@ -46,6 +46,7 @@ class Limits(unittest.TestCase):
         code, text = self.ingress.request("GET", states_path("stated", "x"), token=self.reader)
         self.assertEqual(503, code)
         self.assertIn("ingress.connections_max", text)
+        self.host.wait(lambda: "followers_full" in self.host.get("/v1/why")[1], "the host reports it")
         self.assertEqual(200, self.admin.request(*ASK)[0])
         for stream in streams:
             stream.reach(1)
@@ -110,7 +111,7 @@ class Limits(unittest.TestCase):
             cases.append(({"allowed_origins": [origin]}, "must be an origin"))
         for settings, expected in cases:
             with Host({"ingress": {"bind": "127.0.0.1:0", "tls": False, **settings}}) as host:
-                code, text = host.run_with_configuration("config", "check")
+                code, text = host.run_with_configuration("check-config")
                 self.assertNotEqual(0, code)
                 self.assertIn(expected, text)
 

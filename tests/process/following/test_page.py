@@ -31,7 +31,10 @@ class Files(http.server.SimpleHTTPRequestHandler):
 
 class Page(unittest.TestCase):
     def setUp(self):
-        environment.activate()
+        credentials = self.enterContext(Credentials())
+        self.token = credentials.add_token("page", "read:device", "read:site")
+        self.browser = self.enterContext(Browser())
+        environment.activate()  # last, because other programs may not start with its variables
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         saves = [one.commands for one in steps(RECIPE.read_text("utf-8")) if one.commands.startswith("cat >")]
         subprocess.run(["bash", "-ec", "".join(saves)], cwd=folder, check=True)
@@ -43,8 +46,6 @@ class Page(unittest.TestCase):
         self.addCleanup(server.shutdown)
         self.port = server.server_port
 
-        credentials = self.enterContext(Credentials())
-        self.token = credentials.add_token("page", "read:device", "read:site")
         ingress = Ingress(credentials, drain_period="0s", allowed_origins=[f"http://127.0.0.1:{self.port}"])
         page = folder / "fleet.html"
         page.write_text(page.read_text("utf-8").replace("http://127.0.0.1:8443", ingress.url), "utf-8")
@@ -52,7 +53,6 @@ class Page(unittest.TestCase):
         tables = {f"types.{name}": settings for name, settings in types.items()}
         tables |= {"modules": [{"path": str(folder / "fleet.shoal")}], "ingress": ingress.table}
         self.host = self.enterContext(Host(tables, takes_defaults=True)).start_ready()
-        self.browser = self.enterContext(Browser())
 
     def report(self, device, status, site="JFK"):
         self.assertLess(self.host.ask("device", device, "report", {"site": site, "status": status})[0], 300)

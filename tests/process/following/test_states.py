@@ -117,7 +117,7 @@ class States(unittest.TestCase):
             (states_path("unknown", "x"), 404, "unknown"),
             (poll_path("unknown", "x"), 404, "unknown"),
             (poll_path("stated", "x", timeout_ms=0), 400, "timeout_ms"),
-            (states_path("stated", "x") + "?token=secret", 400, "token"),
+            (states_path("stated", "x") + "?token=secret", 400, "no query parameters"),
         ):
             code, text = self.host.get(path)
             self.assertEqual(status, code, text)
