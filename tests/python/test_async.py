@@ -103,6 +103,9 @@ class Async(ScriptedCase):
             self.assertIn(text, self.failure(code, str(number), "caller"))
         self.server.released.set()
         self.assertEqual([1], held(), "waiting does not count against turn_timeout")
+        self.value("TASKS.clear()", "a", "caller")
+        self.assertEqual(0, self.host.stop())
+        self.assertNotIn("stays in memory", self.host.log(1000))
 
     def test_each_version_has_its_own_loop_until_it_ends(self):
         self.start(version(1), TYPES)

@@ -12,7 +12,7 @@ KEPT, RETRIES = [], [1]
 
 class Divider(shoal.Entity):
     @shoal.handler(batch=shoal.Batch(size=4, wait=timedelta(seconds=1)))
-    async def divide(self, contexts, items: list[Item]) -> list[tuple[str, int]]:
+    async def divide(self, contexts, items: list[Item]) -> list[tuple[str, int] | None]:
         await asyncio.sleep(0)
         KEPT[:] = contexts
         weights = [item.weight for item in items]
@@ -23,7 +23,7 @@ class Divider(shoal.Entity):
                 ctx.reject("it is negative")
             else:
                 ctx.tell(Script.run, "counter", Code("self.count += 1\\n"))
-        return [(ctx.id, 60 // weight) for ctx, weight in zip(contexts, weights)]
+        return [None if weight < 0 else (ctx.id, 60 // weight) for ctx, weight in zip(contexts, weights)]
 """
 
 

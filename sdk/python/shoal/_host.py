@@ -156,6 +156,8 @@ class Generation:
             clear_cache()
         gc.collect()  # turns allocate too little to trigger it
         if importer():
+            gc.collect()  # an entity in a traceback is untracked, and has hidden its class from the first one
+        if importer():
             cause = (
                 "a thread, a cache or a registered callback refers to its code: end these in shoal.on_unload"
             )
