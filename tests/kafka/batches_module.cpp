@@ -1,6 +1,7 @@
 // The module "batches". Its type `rows` appends "KEY VALUE EDITION SIZE" to the file `rows` in the configured
 // folder, with one write for each batch. It throws Retry while the file `down` is there. The first word of a
 // value may say otherwise: `bad` throws, `crash` aborts, and `block FIFO` first reads the FIFO to its end.
+// The type `relay` passes its records on to `rows` as tells.
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -53,7 +54,14 @@ struct Rows {
   }
 };
 
+struct Relay {
+  void on(shoal::Context& ctx, const Do& message) const {
+    ctx.tell({"rows", ctx.record().value().key().value()}, "do", shoal::Raw{message.text});
+  }
+};
+
 }  // namespace
 
 SHOAL_MODULE("batches", "1.0.0",
-             shoal::entity<Rows>("rows").on<Do>("do", shoal::raw).batch<Do>({100, shoal::Milliseconds{50}}))
+             shoal::entity<Rows>("rows").on<Do>("do", shoal::raw).batch<Do>({100, shoal::Milliseconds{50}}),
+             shoal::entity<Relay>("relay").on<Do>("do", shoal::raw))

@@ -4,6 +4,7 @@ The module "batches" appends each batch to a file, which stands for a database (
 """
 
 import collections
+import concurrent.futures
 import os
 import pathlib
 import signal
@@ -15,7 +16,7 @@ import requirements
 import topics
 from broker import free_ports
 from host_case import HostCase
-from shoal_host import Host
+from shoal_host import Host, application_of
 from test_blocking import Gate
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
@@ -125,33 +126,57 @@ class BatchesMore(BatchCase):
 
         host.wait(feed, what)
 
-    def check_all(self, host, records):
-        bad = len(records) // 500
-        self.wait_committed(host, len(records) + bad)
+    def check_hot_load(self, **policy):
+        host = self.start([], **policy).wait_ready()
+        records = []
+
+        def feed():  # without bad records, whose failures would roll the module back
+            more = numbered(500, first=len(records))
+            self.produce(self.topic, more)
+            records.extend(more)
+
+        host.wait(lambda: feed() or self.rows(), "the first edition runs")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            applied = pool.submit(host.apply, application_of(self.tables("second", **policy)))
+            host.wait(lambda: feed() or applied.done(), "the apply ends")
+            applied.result()
+        host.wait(lambda: feed() or self.rows()[-1].edition == "second", "the second edition runs")
+        self.wait_committed(host, len(records))
         self.check_rows(records)
-        self.assertEqual([(b"bad", b"turn_failed")] * bad, self.dead_letters())
 
     def test_a_hot_load_repeats_nothing(self):
-        for policy in ({}, {"workers": "partitions"}):
-            with self.subTest(policy):
-                self.setUp()
-                self.topic += str(len(policy))
-                self.letters += str(len(policy))
-                host, records = self.start([], **policy).wait_ready(), []
-                self.feed_until(host, records, self.rows, "the first edition runs")
-                # Failed turns would roll the module back.
-                backlog = numbered(100_000, first=len(records))
-                self.wait_committed(host, len(records) + len(records) // 500)
-                host.pause()
-                self.produce(self.topic, backlog)
-                host.resume()
-                host.apply(self.tables("second", **policy))
-                last = numbered(500, first=len(records) + len(backlog))
-                self.produce(self.topic, last)
-                self.wait_committed(host, len(records) + len(records) // 500 + len(backlog) + len(last))
-                self.check_rows(records + backlog + last)
-                self.assertEqual({"first", "second"}, {row.edition for row in self.rows()})
-                self.assertEqual(0, host.stop())
+        self.check_hot_load()
+
+    def test_a_hot_load_of_a_flow_repeats_nothing(self):
+        self.check_hot_load(workers="partitions")
+
+    def test_reliable_tells_outlast_an_outage_and_a_kill(self):
+        topics.create(self.bootstrap, {self.topic: 1, self.letters: 1})
+        records = numbered(2_000)
+        self.produce(self.topic, records)
+        tables = {**self.tables(backoff_max="200ms"), "types.relay": {"workers": 1, "durability": "state"}}
+        tables["sources"][0]["type"] = "relay"
+        (self.folder / "down").touch()
+        host = Host(tables, 2)
+        self.addCleanup(host.close)
+        self.wait_committed(host.start(), len(records))
+        host.wait(lambda: "the database is down" in host.shoal("why")[1], "`shoal why` has the outage")
+        host.kill()
+        (self.folder / "down").unlink()
+        host.start().wait(lambda: len(self.rows()) >= len(records), "all rows are written")
+        self.assertEqual(0, host.stop())
+        self.check_rows(records)
+
+    def test_a_stop_does_not_wait_for_an_outage(self):
+        (self.folder / "down").touch()
+        records = numbered(2_000)
+        host = self.start(records)
+        host.wait(lambda: "the database is down" in host.shoal("why")[1], "`shoal why` has the outage")
+        self.assertEqual(0, host.stop())
+        self.assertEqual(0, self.committed())
+        (self.folder / "down").unlink()
+        self.wait_committed(host.start(), len(records))
+        self.check_rows(records)
 
     def test_a_move_repeats_nothing(self):
         topics.create(self.bootstrap, {self.topic: 4, self.letters: 1})
@@ -164,7 +189,10 @@ class BatchesMore(BatchCase):
         records = []
         self.feed_until(first.start().wait_ready(), records, self.rows, "the first member reads")
         self.feed_until(second.start(), records, lambda: second.source()["done_total"], "shards move")
-        self.check_all(first, records)
+        bad = len(records) // 500
+        self.wait_committed(first, len(records) + bad)
+        self.check_rows(records)
+        self.assertEqual([(b"bad", b"turn_failed")] * bad, self.dead_letters())
 
     def test_a_stop_commits_its_running_batch_and_leaves_the_rest(self):
         gate = Gate(self.folder, "gate")
