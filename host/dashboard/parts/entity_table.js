@@ -18,6 +18,7 @@ let countNumber = 0; // a count may scan the type, so it is made only on request
 addEventListener("hashchange", () => ([cursors, countNumber] = [[], 0]));
 
 function turnTo(pages) {
+  if (pages === cursors) countNumber = 0; // a refresh
   cursors = pages;
   readNumber += 1;
   redraw();

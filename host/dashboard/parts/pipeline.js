@@ -32,11 +32,11 @@ function versions({ version, next_version, share }) {
 const typeNode = (type) =>
   node(`type ${type.name}`, type.name, "type", [
     heading("Entity type", html`<a href=${whyLink(type.name)}>${type.name}</a> ${versions(type)}`),
-    type.stored_entities ? detail(plural(type.stored_entities, "stored entity", "stored entities")) : nothing,
-    detail(plural(type.entities, "active entity", "active entities")),
+    type.stored_entities ? detail(`${count(type.stored_entities)} stored`) : nothing,
+    detail(`${count(type.entities)} active`),
     type.memory_bytes ? detail(`${bytes(type.memory_bytes)} in memory`) : nothing,
-    type.journal_bytes ? detail(`${bytes(type.journal_bytes)} in the journal`) : nothing,
-    type.disk_bytes ? detail(`${bytes(type.disk_bytes)} in state stores`) : nothing,
+    type.journal_bytes ? detail(`${bytes(type.journal_bytes)} journal`) : nothing,
+    type.disk_bytes ? detail(`${bytes(type.disk_bytes)} state store`) : nothing,
     type.parked ? badge(`${count(type.parked)} parked`, "warning") : nothing,
   ]);
 

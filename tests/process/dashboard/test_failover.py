@@ -16,7 +16,7 @@ class Failover(unittest.TestCase):
         url = f"http://127.0.0.1:{first.port}/ui/"
         # With a dead letter, the overview polls the timeline too, but rarely.
         cluster.feed_rows((tailnum, "JFK", 1) for tailnum in ["NA", *(f"N{number}" for number in range(300))])
-        browser.open(url, "300 stored entities", "300 active entities", "the flight has no tail number")
+        browser.open(url, "\n300 stored\n", "\n300 active\n", "the flight has no tail number")
 
         third.kill()
         first.wait(lambda: "host-3 is unreachable" in first.get("/v1/timeline")[1], "the host has the event")
@@ -25,15 +25,15 @@ class Failover(unittest.TestCase):
         self.assertIn("host-3 is unreachable", browser.text())
 
         first.wait_shards("aircraft", {"host-1": 3, "host-2": 3})
-        browser.open(url, "2 of 3 hosts", "300 stored entities", "in the journal")
-        self.assertNotIn("300 active entities", browser.text())
+        browser.open(url, "2 of 3 hosts", "\n300 stored\n", "B journal")
+        self.assertNotIn("\n300 active\n", browser.text())
 
         # Activating a stored entity changes nothing, but a new entity and an erasure do.
         cluster.feed_rows((f"N{number}", "EWR", 1) for number in range(310))
-        browser.wait_for("310 active entities", "310 stored entities")
+        browser.wait_for("\n310 active\n", "\n310 stored\n")
         for tailnum in ("N1", "N2", "N309"):
             self.assertEqual(0, first.shoal("entity", "erase", "aircraft", tailnum)[0])
-        browser.wait_for("307 stored entities")
+        browser.wait_for("\n307 stored\n")
         found = [first.call("GET", f"/v1/why?about=aircraft+{one}")["found"] for one in ("N1", "N3")]
         self.assertEqual([False, True], found)
         self.assertEqual([], browser.errors())

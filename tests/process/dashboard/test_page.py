@@ -22,7 +22,7 @@ class Page(unittest.TestCase):
         cls.host = cls.cluster.start()[0]
         cls.url = f"http://127.0.0.1:{cls.host.port}/ui/"
         cls.cluster.feed_rows((tailnum, AIRPORTS[tailnum], miles) for tailnum, miles in MILES.items())
-        cls.browser.open(cls.url, "25 stored entities", "25 active entities", "in the journal", "No issues")
+        cls.browser.open(cls.url, "\n25 stored\n", "\n25 active\n", "B journal", "No issues")
 
     def tearDown(self):
         self.assertEqual([], self.browser.errors())
