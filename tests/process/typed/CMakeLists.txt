@@ -3,7 +3,6 @@ foreach(variant BUYER_BY_NAME BUYER BUYER_REFACTORED BUYER_CARELESS SHOP SHOP_ST
   string(TOLOWER typed_${variant} module)
   shoal_add_module(${module} SOURCES typed_module.cpp LINKS shoal::json)
   target_compile_definitions(${module} PRIVATE ${variant})
-  target_compile_options(${module} PRIVATE -O0)
   list(APPEND environment SHOAL_${variant}_MODULE=$<TARGET_FILE:${module}>)
 endforeach()
 shoal_process_tests(typed SUBJECTS plans pending TIMEOUT 300
