@@ -36,7 +36,7 @@ Result<void> check_recipient_count(const RecipientIds& ids) {
 
 // A tell creates its entity, so a row of a table must not pass for an id.
 Result<std::string> read_id_line(std::string_view line, bool is_first) {
-  constexpr std::string_view punctuation = "\",;#";
+  constexpr std::string_view punctuation = "\",;#`|";
   std::string plain;
   for (const char symbol : line.substr(0, 3 * SHOAL_ENTITY_ID_BYTES_MAX)) {
     const auto byte = static_cast<unsigned char>(symbol);
@@ -46,8 +46,8 @@ Result<std::string> read_id_line(std::string_view line, bool is_first) {
   if (!line.starts_with(plain)) {
     return error(
         ErrorCode::failed,
-        "put one id on each line, without quotes, columns or comments, and not as UTF-16. If this line "
-        "is an id, write it as {:.200}",
+        "put one id on each line, in ASCII, without quotes, columns or comments, and not as UTF-16. If this "
+        "line is an id, percent-encode it: write it as {:.200}",
         plain);
   }
   if (is_first && (line == "id" || line == "ID" || line == "Id" || line.ends_with("_id")))

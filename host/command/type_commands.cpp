@@ -62,7 +62,6 @@ using JobEndpoint = management::Endpoint<management::ShardJob, management::Shard
 Exit run_type_job(const Client& client, const JobEndpoint& endpoint, const std::string& type,
                   const std::string& done) {
   LongTask task(client);
-  task.set_resume_advice("some shards may not have begun: run this command again");
   std::vector<management::ShardJob> jobs{{{type, 0}}};
   std::uint32_t shard_count = 0;
   std::size_t blocked = 0;
@@ -71,6 +70,7 @@ Exit run_type_job(const Client& client, const JobEndpoint& endpoint, const std::
       SHOAL_TRY(reply, task.call(endpoint, job));
       for (shard_count = std::max(shard_count, 1U); shard_count < reply.value.shard_count; ++shard_count)
         jobs.push_back({{type, shard_count}});
+      task.set_resume_advice("some shards may not have begun: run this command again");
       job.began = reply.value.began;
       if (!reply.value.obstacle.empty()) {
         ++blocked;

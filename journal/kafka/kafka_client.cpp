@@ -28,6 +28,8 @@ constexpr std::size_t fetched_at_once = 64;
 constexpr int deletions_at_once = 16;
 constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
+constexpr std::chrono::seconds deletion_backoff_min{2};
+constexpr std::chrono::seconds deletion_backoff_max{3'600};
 constexpr const char* bookmark_header = "bookmark";
 
 // The tag is passed to librdkafka with the message, and is returned with the delivery report.
@@ -85,7 +87,9 @@ struct KafkaClient::State {
   void report(const rd_kafka_message_t& message, KafkaEvents& events);
   void check_clock(KafkaEvents& events);
   void check_stalls();
+  void queue_deletion(KafkaPlace place);
   void request_deletions();
+  void retry_deletions();
   bool serve_answers();
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
   std::pair<Offset, Offset> bounds_of(const Place& place) const;
@@ -120,7 +124,10 @@ struct KafkaClient::State {
   KafkaQueueHandle consumer_errors;
   KafkaQueueHandle answers;  // to deletions
   std::deque<KafkaPlace> to_delete;
-  bool is_deleting = false;
+  std::vector<KafkaPlace> deleting;  // in the request that is in flight
+  std::set<KafkaPlace> undeleted;    // their last request has failed
+  std::chrono::seconds deletion_backoff = deletion_backoff_min;
+  std::chrono::steady_clock::time_point deletions_retried_at;
   std::map<std::pair<std::string, ShardId>, KafkaPlace> known;
   std::vector<Place> places;
   std::set<std::string> fetched_topics;  // the consumer knows their leaders
@@ -232,6 +239,7 @@ void KafkaClient::State::report(const rd_kafka_message_t& message, KafkaEvents& 
 void KafkaClient::State::check_clock(KafkaEvents& events) {
   connections.take_all(consumer_errors.get());
   check_stalls();
+  retry_deletions();
   if (under_way == 0 || std::chrono::steady_clock::now() - waits_since < away_after) return;
   const std::string failure = connections.failure();
   events.broker_away(fmt::format("the journal is blocked: no broker at {} acknowledges its writes{}{}",
@@ -271,20 +279,35 @@ bool KafkaClient::State::serve_producer(std::size_t index, KafkaEvents& events) 
 // --- Deleting -------------------------------------------------------------------------------------
 
 void KafkaClient::delete_before(KafkaPlace place, Offset offset) {
-  State::Place& at = state_->places[place.value];
-  at.beginning = offset.value;
-  if (!std::exchange(at.awaits_deletion, true)) state_->to_delete.push_back(place);
+  state_->places[place.value].beginning = offset.value;
+  state_->queue_deletion(place);
   state_->request_deletions();
+}
+
+void KafkaClient::State::queue_deletion(KafkaPlace place) {
+  if (!std::exchange(places[place.value].awaits_deletion, true)) to_delete.push_back(place);
+}
+
+// A quiet shard writes no further checkpoint, so its erased entities would stay in the topic.
+void KafkaClient::State::retry_deletions() {
+  const auto now = std::chrono::steady_clock::now();
+  if (undeleted.empty()) deletion_backoff = deletion_backoff_min;
+  if (undeleted.empty() || now < deletions_retried_at + deletion_backoff) return;
+  deletions_retried_at = now;
+  deletion_backoff = std::min(2 * deletion_backoff, deletion_backoff_max);
+  for (const KafkaPlace place : undeleted) queue_deletion(place);
+  request_deletions();
 }
 
 // A broker serves the requests of a connection one at a time, and all shards of a takeover delete together.
 // Deletions therefore avoid the producer's connections, and only one request is in flight.
 void KafkaClient::State::request_deletions() {
-  if (to_delete.empty() || std::exchange(is_deleting, true)) return;
+  if (to_delete.empty() || !deleting.empty()) return;
   const KafkaListHandle list(rd_kafka_topic_partition_list_new(deletions_at_once));
   for (; !to_delete.empty() && list->cnt < deletions_at_once; to_delete.pop_front()) {
     Place& at = places[to_delete.front().value];
     at.awaits_deletion = false;
+    deleting.push_back(to_delete.front());
     rd_kafka_topic_partition_list_add(list.get(), at.topic.c_str(), at.partition)->offset = at.beginning;
   }
   const KafkaDeleteHandle request(rd_kafka_DeleteRecords_new(list.get()));
@@ -295,12 +318,12 @@ void KafkaClient::State::request_deletions() {
 bool KafkaClient::State::serve_answers() {
   const KafkaEventHandle event(rd_kafka_queue_poll(answers.get(), 0));
   if (!event) return false;
-  is_deleting = false;
+  const std::vector<KafkaPlace> answered = std::exchange(deleting, {});
+  undeleted.insert(answered.begin(), answered.end());
   request_deletions();
   if (rd_kafka_event_error(event.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    warn(fmt::format(
-        "the journal could not delete the records before a checkpoint, and retries at the next one: {}",
-        rd_kafka_event_error_string(event.get())));
+    warn(fmt::format("the journal could not delete the records before a checkpoint, and will retry: {}",
+                     rd_kafka_event_error_string(event.get())));
     return true;
   }
   const rd_kafka_DeleteRecords_result_t* result = rd_kafka_event_DeleteRecords_result(event.get());
@@ -309,10 +332,16 @@ bool KafkaClient::State::serve_answers() {
   for (int i = 0; i < list->cnt; ++i) {
     const rd_kafka_topic_partition_t& one = list->elems[i];
     // An offset is out of range if another owner has already deleted more.
-    if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) continue;
+    if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
+      for (const KafkaPlace place : answered) {
+        if (places[place.value].topic == one.topic && places[place.value].partition == one.partition)
+          undeleted.erase(place);
+      }
+      continue;
+    }
     warn(
         fmt::format("topic {} partition {}: the journal could not delete the records before a checkpoint, "
-                    "so the log grows until a retry at a later one succeeds: {}",
+                    "so the log grows until a retry succeeds: {}",
                     one.topic, one.partition, rd_kafka_err2str(one.err) + missing_acl(one.err, "Delete")));
   }
   return true;

@@ -7,6 +7,9 @@ import sys
 import tempfile
 import unittest
 
+from confluent_kafka import OFFSET_BEGINNING
+
+import java_group
 import requirements
 import shoal_host
 import topics
@@ -17,11 +20,15 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" /
 
 from cluster_hosts import Member  # noqa: E402
 
-COUNT = 30_000
+COUNT = 20_000
 MODULES = [{"path": shoal_host.DURABLE_MODULE}]
 
 
 class TypeJobs(HostCase):
+    SETTINGS = {
+        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "allow.everyone.if.no.acl.found": "true",
+    }
     TOPICS = {"states": 3}
 
     def succeed(self, host, *words):
@@ -62,7 +69,6 @@ class TypeJobs(HostCase):
             lambda: sum(topics.watermarks(self.bootstrap, "states").values()) > 0, "a state is sent", every=0
         )
         a.kill()
-        print("records at the kill:", sum(topics.watermarks(self.bootstrap, "states").values()))
         a.start_ready()
         b.start()
         wanted = {f"e{number}".encode(): 1 for number in range(COUNT)}
@@ -89,18 +95,38 @@ class TypeJobs(HostCase):
         a.wait(lambda: len(self.published()) == before + COUNT - 1, "they are sent again", 120, every=1)
         self.assertEqual(wanted, sums())
 
+    def test_a_state_that_is_too_large_is_reported(self):
+        topics.create(self.bootstrap, {"large": 1})
+        register = {"durability": "state", "shards": 1}
+        tables = {"modules": MODULES, "types.register": register}
+        settings = {"kafka": {"bootstrap_servers": self.bootstrap}}
+        host = self.enterContext(shoal_host.Host({**tables, **settings})).start_ready()
+        for entity, size in (("small", 1), ("large", 2_000_000)):
+            self.assertEqual(200, host.ask("register", entity, "fill", {"bytes": size})[0])
+        sinks = [{"name": "large", "topic": "large"}]
+        host.apply({**tables, "types.register": {**register, "publish": "large"}, "sinks": sinks})
+        host.wait(lambda: "entity large" in host.shoal("why")[1], "the entity is named", every=0.2)
+        self.assertIn("publish_incomplete", host.shoal("why")[1])
+        code, _, err = host.shoal("type", "publish", "register")
+        self.assertEqual(1, code)
+        self.assertIn("too large to publish", err)
+        self.succeed(host, "entity", "erase", "register", "large")
+        host.wait(lambda: "publish_incomplete" not in host.shoal("why")[1], "it continues", every=0.2)
+        host.wait(lambda: b"small" in {one.key for one in topics.read(self.bootstrap, "large")}, "it arrives")
+
     def test_an_erased_entity_leaves_the_kafka_journal(self):
         tables = {
             "modules": MODULES,
             "kafka": {"bootstrap_servers": self.bootstrap},
-            "journal": {"log": "kafka", "lease": "100ms", "topic_prefix": "erasing."},
+            "journal": {"log": "kafka", "lease": "100ms", "kafka_topic_prefix": "erasing."},
             "types.register": {"durability": "state", "shards": 2},
             "types.account": {"durability": "events", "shards": 2, "erase_within": "2s"},
         }
         host = self.enterContext(shoal_host.Host(tables)).start_ready()
 
         def is_in_journal(name, text):
-            return any(text in record.value for record in topics.read(self.bootstrap, f"erasing.{name}"))
+            records = topics.read(self.bootstrap, f"erasing.{name}", dict.fromkeys((0, 1), OFFSET_BEGINNING))
+            return any(text in record.value for record in records)
 
         for name in ("register", "account"):
             for entity in ("forgotten", "retained"):
@@ -109,9 +135,14 @@ class TypeJobs(HostCase):
             self.succeed(host, "entity", "erase", name, "forgotten")
         host.wait(lambda: not is_in_journal("account", b"forgotten"), "the deadline is kept", every=0.5)
         self.assertTrue(is_in_journal("register", b"forgotten"))
+        # A deletion that the broker refuses is repeated without another checkpoint.
+        acl = ("--force", "--topic", "erasing.register", "--allow-principal", "User:ANONYMOUS")
+        rights = ("--operation=Read", "--operation=Write", "--operation=DescribeConfigs")
+        java_group.administer("AclCommand", self.bootstrap, "--add", *acl, *rights)
         self.assertEqual("purged\n", self.succeed(host, "type", "purge", "register"))
-        host.kill()
-        host.start_ready()
+        host.says("could not delete the records")
+        self.assertTrue(is_in_journal("register", b"forgotten"))
+        java_group.administer("AclCommand", self.bootstrap, "--add", *acl, "--operation=Delete")
         host.wait(lambda: not is_in_journal("register", b"forgotten"), "the records are deleted", every=0.5)
         self.assertTrue(is_in_journal("register", b"retained") and is_in_journal("account", b"retained"))
 

@@ -100,7 +100,8 @@ class Durable(unittest.TestCase):
 
     def test_one_that_the_module_cannot_read_waits_until_it_is_parked(self):
         newer, older = (str(pathlib.Path(MODULE).with_name(f"wallet_{version}.so")) for version in (2, 1))
-        host = Host({"modules": [{"path": newer}], "types.wallet": {"durability": "events"}})
+        wallet = {"durability": "events", "shards": 1, "erase_within": "1s"}
+        host = Host({"modules": [{"path": newer}], "types.wallet": wallet})
         self.addCleanup(host.close)
         host.start_ready()
         self.assertEqual(200, host.ask("wallet", "a", "change", {"what": "earn", "by": 1})[0])
@@ -130,6 +131,14 @@ class Durable(unittest.TestCase):
         host.wait(lambda: set(issues()) == expected, "it is reported as parked, and no longer as unreadable")
         self.assertEqual(0, host.shoal("entity", "unpark", "wallet", "a")[0])
         self.assertEqual(503, host.ask("wallet", "a", "look")[0])
+
+        self.assertEqual(0, host.shoal("entity", "erase", "wallet", "b")[0])
+        issue = host.wait(lambda: issues().get("erasure_overdue"), "the missed deadline is reported")
+        self.assertIn("entity a cannot be read", issue["cause"])
+        self.assertEqual(1, host.shoal(*issue["command"].split()[1:])[0])
+        self.assertEqual(0, host.shoal("entity", "erase", "wallet", "a")[0])
+        self.assertEqual(0, host.shoal(*issue["command"].split()[1:])[0])
+        host.wait(lambda: "erasure_overdue" not in issues(), "the report ends")
 
     def test_an_entity_that_leaves_memory_comes_back_as_it_was(self):
         host = self.start_host(passivate_after="200ms")

@@ -100,7 +100,7 @@ class Erase(unittest.TestCase):
     def test_an_erased_entity_leaves_history_and_exports_on_command_and_in_time(self):
         def is_exported(name):
             folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "export"
-            code, text = host.run_with_configuration("journal", "export", str(folder))
+            code, text = host.run_with_configuration("journal", "export", "--to", str(folder))
             self.assertEqual(0, code, text)
             return any(name in file.read_bytes() for file in folder.rglob("*") if file.is_file())
 

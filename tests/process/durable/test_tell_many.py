@@ -56,6 +56,7 @@ class TellMany(unittest.TestCase):
     def test_bad_input_sends_nothing(self):
         for content, cause in (
             (b"a\nb,JFK\n", "line 2: put one id on each line"),
+            (b"```\na\n```\n", "line 1: put one id on each line"),
             (b'"a"\n', "write it as %22a%22"),
             ("a\n".encode("utf-16"), "UTF-16"),
             (b"device_id\na\n", "looks like a header"),
