@@ -2,12 +2,12 @@
 
 import os
 import pathlib
-import subprocess
 import sys
 
-sys.path[:0] = [
-    str(pathlib.Path(__file__).resolve().parents[up] / name) for up, name in ((2, "kafka"), (1, "cluster"))
-]
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(TESTS / folder) for folder in ("kafka", "python", "process/cluster")]
+
+import environment  # noqa: E402
 
 SHOP = """
 from dataclasses import dataclass
@@ -37,10 +37,7 @@ def python_shop(folder, old="", new=""):
     """Packs the module `shops`, with one change of its source."""
     assert old in SHOP
     (folder / "shops.py").write_text(SHOP.replace(old, new), encoding="utf-8")
-    subprocess.run(
-        [os.environ["SHOAL_BINARY"], "pack", "shops.py"], cwd=folder, check=True, capture_output=True
-    )
-    return str(folder / "shops.shoal")
+    return str(environment.pack(folder / "shops.py", folder / "shops.shoal"))
 
 
 def application(buyer=None, shop=None):

@@ -3,7 +3,7 @@ host that starts that way says why. Method: a real host gets the modules of shop
 
 import unittest
 
-from shops import application, module, python_shop
+from shops import application, environment, module, python_shop
 
 import shoal_host  # isort: skip
 
@@ -78,4 +78,4 @@ class Plans(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    environment.requirements.main_guard(unittest.main, environment.activate)
