@@ -35,7 +35,7 @@ import shoal
 @dataclasses.dataclass
 class Place:
     airport: str = ""
-    load: float = 0
+    load: float = 0.0
 
 
 @dataclasses.dataclass
@@ -59,19 +59,21 @@ def put(device, ctx, put):
         raise RuntimeError("fails as planned")
     if put.then == "erase":
         ctx.erase()
-    if put.then == "passivate":
-        ctx.passivate()
 
 
 def migrate(old: Reading) -> "Stated":
     return Stated(status=old.status, delay=old.delay and -old.delay, place=old.place)
+
+
+def revert(new: "Stated") -> Reading:
+    return Reading(status=new.status, delay=new.delay and -new.delay, place=new.place)
 """
 PYTHON_TYPE = """
 
 class {}:
     status: str = ""
     delay: int | None = None
-    place: Place = dataclasses.field(default_factory=Place)
+    place: Place = shoal.field(default_factory=Place)
 
     @shoal.handler(name="put")
     def take(self, ctx: shoal.Context, message: Put) -> None:
@@ -83,7 +85,7 @@ def python_modules(folder):
     """Packs the twins of the two versions of devices_module.cpp, with only `stated` and `plain`."""
     environment.activate()
     modules = []
-    for version, older in ((1, ""), (2, ", older=[shoal.Version(1, Reading, migrate=migrate)]")):
+    for version, older in ((1, ""), (2, ", older=[shoal.Version(1, Reading, migrate=migrate, revert=revert)]")):
         source = folder / str(version) / "devices.py"
         source.parent.mkdir()
         types = PYTHON_TYPE.format(f"Stated(shoal.Entity{older})") + PYTHON_TYPE.format("Plain(shoal.Entity)")
@@ -103,7 +105,9 @@ def tables(module, kinds, indexes=INDEXES, **more):
         }
         for kind in kinds
     }
-    return {"modules": [{"path": module}], **types}
+    others = ("stated", "plain", "pooled", "evented", "gadget") if str(module).endswith(".so") else ()
+    volatile = {f"types.{kind}": {"durability": "none", "shards": SHARDS} for kind in others}
+    return {"modules": [{"path": module}], **volatile, **types}
 
 
 def get(host, kind, **parameters):
@@ -214,7 +218,7 @@ class Devices:
         self.model |= states
 
     def migrated(self):
-        """Version 2 has negated the delays of `stated`. The other types follow."""
+        """The other version has negated the delays of `stated`. The other types follow."""
         self.model = {
             name: one | {"delay": one["delay"] and -one["delay"]} for name, one in self.model.items()
         }

@@ -56,6 +56,9 @@ struct Device {
     apply(older);
     if (delay) delay = -*delay;
   }
+  void revert(Reading& older) const {
+    older = {status, delay ? std::optional(-*delay) : std::nullopt, place};
+  }
 };
 
 enum class Mode : std::uint8_t { eco, boost };

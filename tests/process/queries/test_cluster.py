@@ -24,9 +24,10 @@ class Moves(unittest.TestCase):
         settings["journal"] = {"directory": str(self.folder / "journal"), "lease": "100ms"}
         settings["sharding"] = {**SHARDING, "plan_interval": "100ms", "cooldown": "100ms"}
         count = SHARDS * len(KINDS)
-        if module in CPP:
-            others = {f"types.{kind}": {"shards": 1} for kind in ("evented", "pooled", "gadget")}
-            settings, count = settings | others, count + len(others)
+        if module in CPP:  # only durable shards are taken from a host that is still a member
+            settings |= {f"types.{kind}": {"durability": "state", "shards": 1} for kind in ("evented", "gadget")}
+            settings["types.pooled"] = {"durability": "none", "local": True}
+            count += 2
         cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=settings, **NODE)
         self.addCleanup(cluster.close)
         shards = SharedShards(cluster, count).start()

@@ -1,5 +1,5 @@
 """Goal: an index, a scan and a model agree after every way of changing a state. Method: seeded changes and
-queries on a real host, between kills, restarts, lost stores, changes of the indexes and a migration."""
+queries on a real host, between kills, restarts, lost stores, changes of the indexes and migrations."""
 
 import pathlib
 import shutil
@@ -41,11 +41,12 @@ class Model(unittest.TestCase):
             host.apply(tables(**application))
 
         def migrate():
-            application["module"] = modules[1]
+            """The second call reverts the states."""
+            application["module"] = modules[1 - modules.index(application["module"])]
             host.apply(tables(**application))
             devices.migrated()
 
-        events = [kill, kill, restart, restart, lose_store, change_without_index, migrate]
+        events = [kill, kill, restart, restart, lose_store, change_without_index, migrate, migrate]
         devices.chance.shuffle(events)
         for event in [*events, lambda: None]:
             devices.check_indexed()
