@@ -39,7 +39,7 @@ def schema():
     return re.search(r"psql --quiet <<'END'\n(.*?)END", page("read-model"), re.S)[1]
 
 
-def host(main, bootstrap, suffix="", **more):
+def host(main, bootstrap, suffix="", node=None, **more):
     """Packs the module. `suffix` is added to the names of the topics and groups."""
     tables = tomllib.loads(main.with_suffix(".toml").read_text(encoding="utf-8"))
     tables["modules"] = [{"path": str(environment.pack(main, main.parent))}]
@@ -48,4 +48,6 @@ def host(main, bootstrap, suffix="", **more):
         source["group"] = source["name"] + suffix
     for sink in tables.get("sinks", []):
         sink["topic"] += suffix
-    return Host({**tables, "kafka": {"bootstrap_servers": bootstrap}, **more}, takes_defaults=True)
+    return Host(
+        {**tables, "kafka": {"bootstrap_servers": bootstrap}, **more}, takes_defaults=True, **(node or {})
+    )

@@ -46,9 +46,9 @@ class Inference(HostCase):
             records = [payment() for _ in range(PAYMENTS)]
             records[PAYMENTS // 2 : PAYMENTS // 2] = [poison] * (number == 1)
             topics.produce(self.bootstrap, "payments", records, "consistent_random")
-            host.kill()
             host.start().wait(lambda: host.status()["sinks"][0]["acknowledged_total"], "results", every=0.005)
             if number < ROUNDS - 1:
+                print(f"killed at {host.status()['sinks'][0]['acknowledged_total']} results", flush=True)
                 host.kill()
 
         def results(topic):

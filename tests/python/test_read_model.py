@@ -1,4 +1,4 @@
-"""Goal: the recipe's table mirrors its topic exactly through a kill, an outage of PostgreSQL and bad records.
+"""Goal: the recipe's table mirrors its topic exactly through a kill, an outage, bad records and a release.
 Method: the page's files run in a host with a real broker and a real server. A dict predicts the table."""
 
 import json
@@ -15,7 +15,7 @@ import requirements
 import topics
 from host_case import HostCase
 
-RECORDS, KEYS = 10_000, 1_500
+RECORDS, KEYS = 6_000, 1_500
 BAD = [
     (b"malformed", b"{"),
     (b"too-large", json.dumps({"owner": "o", "cents": 2**70}).encode()),
@@ -32,7 +32,8 @@ class ReadModel(HostCase):
         self.database.psql(recipes.schema())
         folder = recipes.save("read-model", self.enterContext(tempfile.TemporaryDirectory()))
         topics.create(self.bootstrap, {"accounts": 4})
-        self.host = self.enterContext(recipes.host(folder / "accounts.py", self.bootstrap))
+        self.main = folder / "accounts.py"
+        self.host = self.enterContext(recipes.host(self.main, self.bootstrap, node={"accept_modules": True}))
         self.draw, self.wanted = random.Random(1), {}
 
     def change(self, bad=()):
@@ -65,6 +66,7 @@ class ReadModel(HostCase):
         self.change()
         self.change()
         host.start().wait(lambda: host.source()["done_total"], "the first batch", every=0.005)
+        print(f"killed at {host.source()['done_total']} of {2 * RECORDS} records", flush=True)
         host.kill()
         host.start()
         self.check_mirrored()
@@ -93,6 +95,14 @@ class ReadModel(HostCase):
         self.check_mirrored()
         letters = topics.read(self.bootstrap, "accounts.dead-letters")
         self.assertEqual(sorted(BAD), sorted((letter.key, letter.value) for letter in letters))
+
+        # A release opens its own pool.
+        self.main.write_text(self.main.read_text("utf-8") + "\n", "utf-8")
+        release = environment.pack(self.main, self.main.with_name("release.shoal"))
+        self.change()
+        self.assertEqual(0, host.shoal("module", "load", str(release), seconds=240)[0], host.log())
+        self.change()
+        self.check_mirrored()
 
         # Records that are read again change no row, not even for a moment.
         self.assertEqual(0, host.stop())

@@ -7,7 +7,7 @@ import re
 import subprocess
 import unittest
 
-from scripted_case import DURABLE, ScriptedCase, bundle
+from scripted_case import DURABLE, SOURCE, ScriptedCase, bundle
 
 import environment
 import requirements
@@ -16,7 +16,12 @@ from broker import Broker
 from shoal_host import SHOAL
 
 CARDS = (pathlib.Path(__file__).parent / "unit/cards.py").read_text(encoding="utf-8")
-SINKS = ("out", "alerts", "turnover")
+SINKS = ("out", "alerts", "turnover", "sizes")
+FLOW = """
+@shoal.flow(to="sizes", batch=shoal.Batch())
+async def sizes(values: list[bytes | None]) -> list[int]:
+    return [-1 if value is None else len(value) for value in values]
+"""
 
 
 def payment(time):
@@ -40,10 +45,12 @@ class Records(ScriptedCase):
         timed = {"id": "message", "time": "message", "lateness": "5m", "idle_after": "never"}
         tables = {
             "kafka": {"bootstrap_servers": bootstrap},
-            "modules": [{"path": bundle()}, {"path": bundle(CARDS, name="cards")}],
+            "modules": [{"path": bundle(SOURCE + FLOW)}, {"path": bundle(CARDS, name="cards")}],
             **{f"types.{name}": DURABLE | {"shards": 1} for name in ("script", "card", "card-holder")},
             "types.merchant": DURABLE | {"upstream": ["card"]},
+            "types.sizes": {"workers": "partitions"},
             "sources": [
+                {"name": "sizes", "topics": ["raw"], "type": "sizes", "message": "sizes", "group": "sizes"},
                 {"name": "raw", "topics": ["raw"], "type": "script", "message": "echo"},
                 {"name": "payments", "topics": ["payments"], "type": "card", "message": "payment", **timed},
             ],
@@ -69,6 +76,8 @@ class Records(ScriptedCase):
             for offset, value in enumerate((b"\xff", b"", None))
         ]
         self.host.wait_equal(wanted, lambda: read("out"), "the echoes")
+        sizes = [(b"\xfe", size, {}) for size in (b"1", b"0", b"-1")]
+        self.host.wait_equal(sizes, lambda: read("sizes"), "the results of the batched flow")
         self.host.wait_equal([(b"m", b"[10,2,2]", {})], lambda: read("turnover"), "the closed hour")
         self.host.wait(lambda: all(reason in letters() for reason in ("undecodable", "late")), letters)
 
