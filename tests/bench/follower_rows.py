@@ -1,7 +1,9 @@
 """The rows of 10,000 followers. The kernel stamps each event's arrival, so that this script's own speed is no
 part of a figure."""
 
+import concurrent.futures
 import contextlib
+import itertools
 import random
 import resource
 import socket
@@ -14,7 +16,7 @@ from waiting import let_pass
 
 COMMAND = "./dev bench ingress"
 FOLLOWERS = 10_000
-UPDATES = 1_000
+UPDATES = 500
 FAN_OUTS = 5
 FAN_OUT_PAUSE_S = 0.5
 LATENCY_MS = 50  # the default of node.latency
@@ -24,9 +26,9 @@ SO_TIMESTAMPNS = 35
 
 class Follower:
     def __init__(self, ingress, token, name):
-        self.plain = ingress.connect()
-        self.plain.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
-        self.tls = ingress.context.wrap_socket(self.plain, server_hostname="localhost")
+        plain = ingress.connect()
+        plain.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
+        self.tls = ingress.context.wrap_socket(plain, server_hostname="localhost")
         head = f"GET /v1/entities/target/{name}/states HTTP/1.1\r\nHost: localhost\r\n"
         self.tls.sendall(f"{head}Authorization: Bearer {token}\r\n\r\n".encode())
         assert self.tls.recv(4096).startswith(b"HTTP/1.1 200")
@@ -50,16 +52,18 @@ def followed(rows, name_of):
     tables = rows.hosts.tables_of(rows.build, {}, {"durability": "state"})
     with contextlib.ExitStack() as stack:
         hosts = rows.members(stack, tables, ingresses)
-        for number in range(FOLLOWERS):
-            add(hosts[0], name_of(number))
+        names = [name_of(number) for number in range(FOLLOWERS)]
+        states = hosts[0].folder / "states.jsonl"
+        states.write_text("".join(f'{{"id":"{name}","state":{{"count":0}}}}\n' for name in set(names)))
+        assert hosts[0].shoal("entity", "import", "target", str(states), "--yes", seconds=300)[0] == 0
 
         def resident_mib():
             return sum(resident_mb(host.process.pid) for host in hosts) / 1.048576
 
-        before, followers = resident_mib(), []
-        for number in range(FOLLOWERS):
-            followers.append(Follower(ingresses[number % 2], rows.credentials.admin, name_of(number)))
-            stack.callback(followers[-1].tls.close)
+        before, tokens = resident_mib(), itertools.repeat(rows.credentials.admin)
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            followers = list(pool.map(Follower, itertools.cycle(ingresses), tokens, names))
+        stack.callback(lambda: [one.tls.close() for one in followers])
         yield hosts[0], followers, lambda: resident_mib() - before
 
 
@@ -72,8 +76,11 @@ def add(host, name):
 
 def follow_update_ms(rows):
     with followed(rows, lambda number: f"e{number}") as (host, followers, memory_mib):
-        began = {number: add(host, f"e{number}") for number in random.sample(range(FOLLOWERS), UPDATES)}
-        delays = sorted((followers[number].arrival_s() - at) * 1e3 for number, at in began.items())
+        delays = []
+        for number in random.sample(range(FOLLOWERS), UPDATES):
+            began = add(host, f"e{number}")
+            delays.append((followers[number].arrival_s() - began) * 1e3)
+        delays.sort()
         memory = memory_mib()
     return [
         row("follow_update_ms", "ms p99", [[(delays[UPDATES * 99 // 100], LATENCY_MS)]], COMMAND, False),

@@ -1,5 +1,5 @@
 """Goal: followers need a token, leave room for other calls and do not delay a shutdown, and only the
-configured web pages may call the ingress. Method: one host with an ingress of eight connections."""
+configured web pages may call the ingress. Method: one host, mostly with eight connections."""
 
 import json
 import unittest
@@ -76,6 +76,28 @@ class Limits(unittest.TestCase):
         act(self.host, "stated", "idle")
         self.assertIsNone(stream.event())
         self.assertIn(waiting.receive()[0], (204, 503))
+
+    def test_large_states_are_bounded(self):
+        host = self.enterContext(Host(TABLES, memory_limit="256MiB")).start_ready()
+        act(host, "stated", "x", "grow")
+        streams = []
+
+        def is_refused():
+            streams.append(self.enterContext(Stream.at(host, "stated", "x")))
+            return streams[-1].status == 503
+
+        self.assertTrue(any(is_refused() for _ in range(200)))  # none of them reads its state
+        self.assertIn("too many large bodies", streams[-1].response.read().decode())
+        self.assertEqual(200, act(host, "stated", "y"))
+
+    def test_a_stream_ends_with_its_type(self):
+        host = self.enterContext(Host(TABLES)).start_ready()
+        stream = self.enterContext(Stream.at(host, "plain", "x"))
+        stream.reach(None)
+        host.apply({"modules": []}, "--allow", "remove=watched")
+        name, problem = stream.event()
+        self.assertEqual(("error", 404), (name, problem["status"]))
+        self.assertIsNone(stream.event())
 
     def check_refused(self, origin):
         for method, path, body in (("OPTIONS", ASK[1], None), ASK):
