@@ -21,10 +21,10 @@ std::vector<kafka::TopicPartition> newly_read_partitions(kafka::TopicClient& cli
   const auto topics = client.topics(shared_group_timeout);
   if (!topics) return partitions;
   for (const auto& topic : topics.value()) {
-    const auto reads = [&](const config::Source& one) {
+    const auto selects = [&](const config::Source& one) {
       return one.group == source.group && config::selects_topic(one.topics, topic.first);
     };
-    if (!reads(source) || std::ranges::any_of(running, reads)) continue;
+    if (!selects(source) || std::ranges::any_of(running, selects)) continue;
     for (std::uint32_t number = 0; number < topic.second; ++number) {
       if (source.partitions.empty() || std::ranges::count(source.partitions, number) > 0)
         partitions.push_back({topic.first, Partition{static_cast<std::int32_t>(number)}});
