@@ -349,11 +349,8 @@ class RocksStateStore final : public StateStore {
     rocksdb::Status status;
     for (auto row = rows.begin(); status.ok() && row != rows.end(); ++row) {
       key.replace(prefix_bytes, std::string::npos, row->key);
-      if (row->is_prefix) {
-        status = delete_prefix(key, batch);
-      } else {
-        status = row->value ? batch.Put(key, row_value(key, *row->value)) : batch.Delete(key);
-      }
+      if (row->value) status = batch.Put(key, row_value(key, *row->value));
+      if (!row->value) status = row->is_prefix ? delete_prefix(key, batch) : batch.Delete(key);
     }
     return status;
   }

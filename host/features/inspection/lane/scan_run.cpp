@@ -11,6 +11,8 @@ namespace shoal::engine {
 namespace {
 
 constexpr std::int64_t scan_slice_ns = 100'000;
+// An otherwise idle lane continues until a message arrives, because a round visits all of its partitions.
+constexpr std::int64_t idle_scan_slice_ns = 1'000'000;
 
 }  // namespace
 
@@ -25,21 +27,24 @@ void ScanRun::stop() {
 }
 
 // The jobs take turns, and a job that waits passes its turn on.
-bool ScanRun::run_slice() {
+bool ScanRun::run_slice(LaneLoad load) {
   using Step = ScanStep;
   // A page would be refused at its end, and the rows that it reads would need memory too.
   if (outflow_.backlog().is_full() && !ctx_.shared_state.is_store_stuck) return false;
   ctx_.begin_turns(ctx_.steady_ns());
   ctx_.turn.begin();  // if the module crashes, no record is blamed
-  const std::int64_t until_ns = ctx_.turn.steady_now_ns() + scan_slice_ns;
+  const auto has_time = [&] {
+    const std::int64_t elapsed_ns = ctx_.steady_ns() - ctx_.turn.steady_now_ns();
+    return elapsed_ns < scan_slice_ns ||
+           (load == LaneLoad::idle && elapsed_ns < idle_scan_slice_ns && ctx_.inbox.idle());
+  };
   bool worked = false;
   for (std::size_t left = jobs_.size(); left > 0 && !worked; --left) {
     Job job = std::move(jobs_.front());
     jobs_.pop_front();
     Result<Step> step = job.listing->step(ctx_, indexes_);
     worked = !step || step.value() != Step::waits;
-    while (step && step.value() == Step::worked && ctx_.steady_ns() < until_ns)
-      step = job.listing->step(ctx_, indexes_);
+    while (step && step.value() == Step::worked && has_time()) step = job.listing->step(ctx_, indexes_);
     if (!step) {
       job.done(step.error());
     } else if (step.value() != Step::ended) {

@@ -31,11 +31,11 @@ class ScanRun : public LanePart {
   // The job fails like LaneListing::step, or with `overloaded` if the lane has `jobs_max` of them.
   void add(Job job);
   // Returns false if there was nothing to do.
-  bool run(LaneLoad) override { return !jobs_.empty() && run_slice(); }
+  bool run(LaneLoad load) override { return !jobs_.empty() && run_slice(load); }
   void stop() override;
 
  private:
-  bool run_slice();
+  bool run_slice(LaneLoad load);
   void await_commits(Job job);
 
   LaneContext& ctx_;

@@ -40,8 +40,7 @@ bool ShardIndex::follow(Shard& shard, const TypePolicy& policy) {
   if (ownership_ != journal.ownership()) {
     *this = {};
     ownership_ = journal.ownership();
-    replacements_ = generations.replacements();
-    mark_ = shard.states().index_mark();
+    mark_ = shard.states().index_mark();  // `replacements_` stays 0, since one may have followed the opening
   }
   ChangedIds& changed = *journal.changed_ids();
   if (changed.is_lost() || attempt_ != generations.attempt()) {
