@@ -11,8 +11,8 @@ namespace {
 
 template <int number>
 struct Arrived {
-  std::int64_t parcel = 0;
-  SHOAL_FIELDS(Arrived, parcel)
+  std::int64_t item = 0;
+  SHOAL_FIELDS(Arrived, item)
 };
 
 template <int number>
@@ -20,13 +20,13 @@ struct Depot {
   std::int64_t last = 0;
   SHOAL_FIELDS(Depot, last)
 
-  void on(shoal::Context&, const Arrived<number>& arrived) { last = arrived.parcel; }
+  void on(shoal::Context&, const Arrived<number>& arrived) { last = arrived.item; }
 };
 
 #ifdef TYPED
-#define TELL(number) ctx.tell<Depot<number>>(ctx.id(), Arrived<number>{scan.parcel})
+#define TELL(number) ctx.tell<Depot<number>>(ctx.id(), Arrived<number>{scan.item})
 #else
-#define TELL(number) ctx.tell({"depot" #number, ctx.id()}, "arrived", Arrived<number>{scan.parcel})
+#define TELL(number) ctx.tell({"depot" #number, ctx.id()}, "arrived", Arrived<number>{scan.item})
 #endif
 #define DEPOT(number) \
   shoal::entity<Depot<number>>("depot" #number).on<Arrived<number>>("arrived", shoal::json)
@@ -57,9 +57,9 @@ int main() {
   shoal::detail::TypeInfo type;
   type.codec = &shoal::json;
   const auto start = std::chrono::steady_clock::now();
-  for (std::int64_t parcel = 0; parcel < turns; ++parcel) {
+  for (std::int64_t item = 0; item < turns; ++item) {
     shoal::Context ctx(turn, type);
-    Scanner{}.on(ctx, {parcel});
+    Scanner{}.on(ctx, {item});
   }
   const std::chrono::duration<double, std::nano> elapsed = std::chrono::steady_clock::now() - start;
   std::printf("%f\n", elapsed.count() / static_cast<double>(tells));

@@ -6,4 +6,5 @@ foreach(variant BUYER_BY_NAME BUYER BUYER_REFACTORED BUYER_CARELESS SHOP SHOP_ST
   list(APPEND environment SHOAL_${variant}_MODULE=$<TARGET_FILE:${module}>)
 endforeach()
 shoal_process_tests(typed SUBJECTS plans pending TIMEOUT 300
-  ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python> ${environment})
+  ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>
+              ${environment})

@@ -133,11 +133,9 @@ SHOAL_MODULE("typed", "1.0.0",
                  .event<Ball>("ball", shoal::json)
                  .on_reply<&Mixed::careless>("careless"))
 
-namespace {
-
 using Seen = std::vector<std::string>;
 
-Seen seen_after(Pipeline& pipeline, std::initializer_list<const char*> steps) {
+static Seen seen_after(Pipeline& pipeline, std::initializer_list<const char*> steps) {
   for (const char* step : steps) EXPECT_TRUE(pipeline.tell<Ping>("a", Do{step}).ok()) << step;
   return pipeline.ask<Ping>("a", Get{}).value();
 }
@@ -213,5 +211,3 @@ TEST(TypedMessages, AStoredIdNeedsItsHandler) {
   ask.continuation.id = 4;
   EXPECT_THAT(kit.answer(ask, "{}", shoal::json).error, HasSubstr("the handler with the id 4"));
 }
-
-}  // namespace

@@ -1,4 +1,4 @@
-# Goal: each mistake in a typed tell, ask, reply or reminder gives exactly one error, which says what is wrong.
+# Goal: each mistake in a typed tell, ask, reply or reminder gives exactly one error, which names it.
 # Method: the compiler checks the syntax of a module with planted mistakes, and its errors are compared.
 function(expect_errors calls declarations)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/typed_mistakes_are_named.cpp)
@@ -32,7 +32,8 @@ struct Parcel {
   }
 };
 SHOAL_MODULE("parcels", "1",
-             shoal::entity<Depot>("depot").on<Arrived, void>("arrived", shoal::json).on<Get>("get", shoal::json),
+             shoal::entity<Depot>("depot").on<Arrived, void>("arrived", shoal::json)
+                 .on<Get>("get", shoal::json),
              shoal::entity<Parcel>("parcel").on<Get>("get", shoal::json).reminder<Expire>("expire")
                  .on_reply<&Parcel::counted>("counted").on_reply<&Parcel::named>("named")
                  .on_reply<&Parcel::noted>("noted")

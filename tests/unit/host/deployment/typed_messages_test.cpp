@@ -15,10 +15,10 @@ namespace shoal::deployment {
 namespace {
 namespace typed {
 
-struct Parcel {
+struct Crate {
   std::string id;
   int weight = 0;
-  SHOAL_FIELDS(Parcel, id, weight)
+  SHOAL_FIELDS(Crate, id, weight)
 };
 struct Label {
   std::string id;
@@ -57,7 +57,7 @@ std::string problem_of(const modules::StoredShapes& sent, const modules::StoredS
   const Signature sender;
   Signature receiver;
   receiver.types["depot"].codecs["put"] = SHOAL_CODEC_JSON;
-  const std::vector<Correspondent> all{{"parcels", &sender, &sent}, {"depots", &receiver, &received}};
+  const std::vector<Correspondent> all{{"crates", &sender, &sent}, {"depots", &receiver, &received}};
   const std::vector<MessageMismatch> found = message_mismatches(all);
   return found.empty() ? "" : found[0].text.substr(found[0].text.find(", but ") + 6);
 }
@@ -74,20 +74,20 @@ std::string problem() {
 
 TEST(TypedMessages, WhatTheDecoderAcceptsMayDiffer) {
   EXPECT_EQ((problem<Tree, Tree>()), "");
-  EXPECT_EQ((problem<Parcel, Label>()), "");
+  EXPECT_EQ((problem<Crate, Label>()), "");
   EXPECT_EQ((problem<Label, Renamed>()), "");
-  EXPECT_EQ((problem<Parcel, Replaced>()), "");
+  EXPECT_EQ((problem<Crate, Replaced>()), "");
   EXPECT_EQ((problem<Few, More>()), "");
   EXPECT_EQ((problem<More, std::string>()), "");
   EXPECT_EQ((problem<std::int64_t, std::optional<float>>()), "");
-  EXPECT_EQ((problem<Parcel, Raw>()), "");
-  EXPECT_EQ(problem_of(declaring("sends", detail::shape_of<Parcel>()), {}), "");
+  EXPECT_EQ((problem<Crate, Raw>()), "");
+  EXPECT_EQ(problem_of(declaring("sends", detail::shape_of<Crate>()), {}), "");
 }
 
 TEST(TypedMessages, WhatWouldFailOrBeLostIsNamed) {
-  EXPECT_EQ((problem<Label, Parcel>()), "body lacks the required field 'weight'");
-  EXPECT_EQ((problem<Parcel, Renamed>()), "body has the field 'weight', but 'grams' is read");
-  EXPECT_EQ((problem<Parcel, Tree>()), "body.weight is an integer, but is read as a list");
+  EXPECT_EQ((problem<Label, Crate>()), "body lacks the required field 'weight'");
+  EXPECT_EQ((problem<Crate, Renamed>()), "body has the field 'weight', but 'grams' is read");
+  EXPECT_EQ((problem<Crate, Tree>()), "body.weight is an integer, but is read as a list");
   EXPECT_EQ((problem<std::vector<double>, std::vector<int>>()),
             "body is a number, but is read as an integer");
   EXPECT_EQ((problem<std::optional<int>, int>()), "body is optional, but is read as an integer");
