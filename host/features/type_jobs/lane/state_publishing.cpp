@@ -27,7 +27,8 @@ const std::string* StatePublishing::topic_of(const Shard& shard) const {
 void StatePublishing::follow_topic(const Shard& shard) const {
   Annotations& annotations = shard.journal()->annotations();
   const std::string* topic = topic_of(shard);
-  if (topic == nullptr || annotations.value(published_kind, *topic) > 0) return;
+  if (topic == nullptr) return;
+  if (annotations.of(published_kind).size() == 1 && annotations.value(published_kind, *topic) > 0) return;
   const std::uint64_t progress = std::max(annotations.value(published_kind), journal::published_none);
   shard.journal()->forget_published();
   if (ctx_.shards.find(shard.type_number())->plan.policy.durability == Durability::state)

@@ -126,6 +126,8 @@ TEST_F(RocksCrashTest, EachNewCheckpointReachesTheDiskWithoutFurtherWrites) {
   options_.flush_interval = std::chrono::milliseconds(20);
   open();
   StoreMark mark = mark_at(9);
+  mark.resume.log.erased_ms = 1'800'000'000'000;
+  mark.resume.log.earlier_erased_ms = 1'700'000'000'000;
   for (Sequence* begin : {&mark.resume.begin, &mark.checkpoint_begin, &mark.resume.begin}) {
     ++begin->value;
     ASSERT_TRUE(store_->write(stored_shard, {}, mark));

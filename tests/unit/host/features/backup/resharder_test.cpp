@@ -440,6 +440,27 @@ TEST(Resharder, ErasesTheRowsThatHaveExpiredInTheirFormerShard) {
   EXPECT_THAT(live, testing::ElementsAre("in a slower shard", "live"));
 }
 
+TEST(Resharder, ExistingStatesArePublishedAgainUnlessAllFormerShardsHadFinished) {
+  for (const std::uint64_t progress : {journal::published_all, journal::published_all / 2}) {
+    TestExport source({{"a", placement_of(2, "number")}});
+    constexpr auto published = journal::AnnotationKind::published;
+    source.append(source.home("a", "0"), journal::Annotation{published, "topic", progress});
+    source.append(source.home("a", "1"), journal::Annotation{published, "topic", journal::published_all});
+    source.finish();
+    const auto target =
+        reshard(source, {{journal::type_number("a"), {"a", "", placement_of(1, "number"), 2}}});
+    std::vector<std::uint64_t> values;
+    EXPECT_TRUE(read_whole_records(target.value()->directory, target.value()->manifest.logs.at(0),
+                                   [&](const journal::Record& record) -> Result<void> {
+                                     if (const auto* one = std::get_if<journal::Annotation>(&record.body))
+                                       values.push_back(one->value);
+                                     return success();
+                                   }));
+    EXPECT_THAT(values, testing::ElementsAre(progress == journal::published_all ? progress
+                                                                                : journal::published_none));
+  }
+}
+
 std::string refusal_of(const journal::RecordBody& first, const journal::RecordBody& second = journal::Renew{},
                        const std::string& type = "a") {
   TestExport source({{"a", placement_of(1, "crc32")}, {"b", placement_of(1, "crc32")}});
