@@ -72,7 +72,7 @@ Status full_status() {
   status.messages.push_back({"aircraft", "flight", 3, 1, {{{1e-06, 2}}, 3, 0.5}});
   status.tracing = TracingStatus{5, {{"queue_full", 2}}, ""};
   status.ingress =
-      IngressStatus{"0.0.0.0:8443", 3, 10'000, 2, 1, 1'900'000'000, {{"aircraft", "shop", 200, 7}}};
+      IngressStatus{"0.0.0.0:8443", 3, 10'000, 0, 2, 1, 1'900'000'000, {{"aircraft", "shop", 200, 7}}};
   return status;
 }
 
