@@ -22,10 +22,12 @@ class SharedGroup(HostCase):
         return shoal_host.echo(self.bootstrap, "in", "out", dead_letter_topic="", group=group, **source)
 
     def plan(self, host, tables):
-        return host.apply(application_of(tables), "--dry-run")
+        code, printed, error = host.shoal("apply", host.write_application(application_of(tables)))
+        self.assertIn("source", printed, f"{code}: {error}")
+        return printed
 
     def test_a_running_and_a_stopped_cluster(self):
-        topics.create(self.bootstrap, {"in": 2, "out": 1})
+        topics.create(self.bootstrap, {"in": 2})
         second = self.start({"kafka": {"bootstrap_servers": self.bootstrap}})
         self.assertNotIn("another cluster", self.plan(second, self.tables()))
         first = self.start(self.tables())
@@ -39,8 +41,12 @@ class SharedGroup(HostCase):
 
         self.assertEqual(0, first.stop(), first.log())
         self.assertNotIn("another cluster", self.plan(second, self.tables()))
-        durable = self.tables() | {"types.echo": {"durability": "state", "partitioner": "crc32"}}
+        durable = shoal_host.aircraft(self.bootstrap, "out", topics=["in"], group="shared")
+        durable["types.aircraft"] = {"durability": "state", "partitioner": "crc32"}
         self.assertIn("may wait for a journal that this cluster lacks", self.plan(second, durable))
+        file = second.write_application(application_of(durable))
+        code, printed, error = second.shoal("apply", file, "--yes", "--wait", "1s")
+        self.assertIn("a group of its own", printed + error, code)
 
 
 if __name__ == "__main__":

@@ -62,6 +62,9 @@ struct Whole {
     const std::string fifo_at_begin = config.get<std::string>("fifo_at_begin").value_or("");
     if (!fifo_at_begin.empty()) block_on(fifo_at_begin);
     config.host().counter("made_total", "Times that the module was made.").add(1);
+    const auto callers = config.host().counter("calls_total", "Calls by their caller.", {"caller"});
+    for (int left = config.get<int>("callers").value_or(0); left > 0; --left)
+      callers.with("\"\n" + std::to_string(left)).add();
   }
   void quiesce() const {
     if (!fifo_at_end.empty()) block_on(fifo_at_end);

@@ -45,6 +45,15 @@ class Failures(unittest.TestCase):
         self.assertEqual(1, code)
         self.assertIn("(HTTP 504)", err)
 
+    def test_a_metric_with_too_many_label_values_overflows_and_is_named(self):
+        host = self.start_host(config={"callers": 2_005})
+        series = 'shoal_module_calls_total{module="trouble",'
+        self.assertEqual(2_001, host.get("/metrics")[1].count("\n" + series))
+        self.assertEqual(5, self.metric(host, series + 'generation="1",overflow="true"}'))
+        self.assertEqual(1, self.metric(host, series + r'caller="\"\n2005",generation="1"}'))
+        host.wait(lambda: "[metric_overflow]" in host.shoal("why")[1], "the overflow is reported", every=0.2)
+        self.assertIn("calls_total of module trouble", host.shoal("why")[1])
+
     def test_parked_entities_are_shown_and_let_go_on(self):
         host = self.start_host(lanes=2, policy={"on_failure": "park"})
         self.assertEqual((0, "no parked entities\n", ""), host.shoal("entity", "parked", "trouble"))

@@ -179,6 +179,7 @@ Outcome a_switch_lifts_cooldowns(std::uint64_t seed, ShardingBug bug) {
   if (seed % 4 == 1) stage.depose_coordinator();
   const auto plan = stage.grant<sharding::Plan>(
       sharding::PlanRequest{"leader", sharding::PlanRequest::Mode::use, "least-shards"});
+  stage.hosts.expect(!plan.moves.empty(), "there are moves to take back");
   stage.world.run_for(3'000);
   stage.use("hashed");
   stage.hosts.expect(std::ranges::none_of(plan.view.shards, &AllocationView::Shard::is_fixed),

@@ -302,12 +302,12 @@ TEST_F(AdminRequestsTest, AnOperatorsSwitchOrPlanLiftsTheCooldownsOfRebalancesAn
   ASSERT_EQ(homes_of(cars), "111111");
   favourite = 1;
   run(120'000);
-  EXPECT_EQ(homes_of(cars), "221111");  // only the first two were not cooling down
+  EXPECT_EQ(homes_of(cars), "211211");  // the others are cooling down
   EXPECT_EQ(apply(ApplyRequest{get<Plan>(PlanRequest{"cars"}).number}).moves.size(), 4U);
   EXPECT_EQ(homes_of(cars), "222222");
   favourite = 2;
   run(120'000);
-  EXPECT_EQ(homes_of(cars), "222222");
+  EXPECT_EQ(homes_of(cars), "322322");
   EXPECT_EQ(use("cars", "with:drivers").moves.size(), 4U);
   EXPECT_EQ(homes_of(cars), homes_of(drivers));
 }
