@@ -74,7 +74,7 @@ class Homes(unittest.TestCase):
         self.member("c", tables=no_moves, members_min=3)
         a = waiting[0]
         a.wait(lambda: sum(a.open_shards("account").values()) == 6, "all shards are open")
-        self.assertLessEqual({"a", "b"}, set(a.open_shards("account")))
+        self.assertEqual({"a", "b", "c"}, set(a.open_shards("account")))
 
     def test_a_role_limits_the_homes_and_the_others_need_no_journal(self):
         account = {"types.account": {"durability": "events", "shards": 6, "role": "bank"}}
