@@ -85,7 +85,10 @@ def python_modules(folder):
     """Packs the twins of the two versions of devices_module.cpp, with only `stated` and `plain`."""
     environment.activate()
     modules = []
-    for version, older in ((1, ""), (2, ", older=[shoal.Version(1, Reading, migrate=migrate, revert=revert)]")):
+    for version, older in (
+        (1, ""),
+        (2, ", older=[shoal.Version(1, Reading, migrate=migrate, revert=revert)]"),
+    ):
         source = folder / str(version) / "devices.py"
         source.parent.mkdir()
         types = PYTHON_TYPE.format(f"Stated(shoal.Entity{older})") + PYTHON_TYPE.format("Plain(shoal.Entity)")
@@ -105,7 +108,7 @@ def tables(module, kinds, indexes=INDEXES, **more):
         }
         for kind in kinds
     }
-    others = ("stated", "plain", "pooled", "evented", "gadget") if str(module).endswith(".so") else ()
+    others = ("stated", "plain", "pooled", "evented", "gadget", "bare") if str(module).endswith(".so") else ()
     volatile = {f"types.{kind}": {"durability": "none", "shards": SHARDS} for kind in others}
     return {"modules": [{"path": module}], **volatile, **types}
 

@@ -78,6 +78,14 @@ struct Gadget {
   void on(shoal::Context&, const Put&) const {}
 };
 
+// Describes a state that it cannot store, and so does not declare.
+struct Bare {
+  std::uint64_t bytes = 0;
+  SHOAL_FIELDS(Bare, bytes)
+
+  void on(shoal::Context&, const shoal::Raw& raw) { bytes += raw.data.size(); }
+};
+
 template <class Behaviour>
 consteval auto device(const char* name) {
   return shoal::entity<Behaviour>(name).template on<Put>("put", shoal::json);
@@ -95,4 +103,5 @@ consteval auto stated() {
 
 SHOAL_MODULE("devices", DEVICES_VERSION == 1 ? "1" : "2", stated(), device<Device<false>>("plain"),
              device<Device<false>>("pooled").blocking(),
-             device<Device<true>>("evented").event<Reading>("read", shoal::json), device<Gadget>("gadget"))
+             device<Device<true>>("evented").event<Reading>("read", shoal::json), device<Gadget>("gadget"),
+             shoal::entity<Bare>("bare").on<shoal::Raw>("put", shoal::raw))

@@ -25,8 +25,12 @@ class Moves(unittest.TestCase):
         settings["sharding"] = {**SHARDING, "plan_interval": "100ms", "cooldown": "100ms"}
         count = SHARDS * len(KINDS)
         if module in CPP:  # only durable shards are taken from a host that is still a member
-            settings |= {f"types.{kind}": {"durability": "state", "shards": 1} for kind in ("evented", "gadget")}
-            settings["types.pooled"] = {"durability": "none", "local": True}
+            settings |= {
+                f"types.{kind}": {"durability": "state", "shards": 1} for kind in ("evented", "gadget")
+            }
+            settings |= {
+                f"types.{kind}": {"durability": "none", "local": True} for kind in ("pooled", "bare")
+            }
             count += 2
         cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=settings, **NODE)
         self.addCleanup(cluster.close)

@@ -66,7 +66,11 @@ class Queries(unittest.TestCase):
     def test_bad_queries_and_indexes_are_refused_by_name(self):
         application = tables(CPP[0], ["stated"])
         host = self.start(application)
+        self.assertEqual(204, host.ask("bare", "a", "put", "xy")[0])
+        self.assertEqual(["a"], ids(host, "bare", where="bytes=2"))
         for kind, query, advice in (
+            ("bare", {"where": "size=2"}, 'a state has no field "size": use one of: bytes'),
+            ("bare", {"where": "bytes=two"}, "is a number"),
             ("stated", {"where": "state=on"}, "one of status, delay, place"),
             ("stated", {"where": "place.town=x"}, "one of place.airport, place.load"),
             ("stated", {"where": "status.x=1"}, "one of status, delay, place"),
@@ -151,7 +155,7 @@ class Queries(unittest.TestCase):
         code, out, err = host.shoal("entity", "list", "stated", "--where", "delay>0")
         self.assertEqual((1, "d\n"), (code, out), err)
 
-    def test_more_changes_than_are_tracked_and_a_wide_range(self):
+    def test_more_changes_than_are_tracked_a_wide_range_and_a_restart(self):
         host = self.start(tables(CPP[0], ["stated"], shards=1, active_entities_max=100))
         states = {f"{number:0999}": state_of(delay=number) for number in range(2_500)}
         wait_indexed(host, "stated")
@@ -162,6 +166,32 @@ class Queries(unittest.TestCase):
         for where, expected in (("delay<1000", (1_000, "delay")), ("delay<2000", (2_000, None))):
             trailers = pages(host, "stated", where=where, count="true")[1]
             self.assertEqual(expected, (sum(one["entities"] for one in trailers), trailers[0]["index"]))
+
+        def is_kept():
+            """A stop may come before the index is written. A rebuild would take seconds."""
+            self.assertEqual(0, host.stop())
+            kept = page(host.start_ready(), "stated", order="delay", limit=1)[1]["index"]
+            wait_indexed(host, "stated")
+            return kept
+
+        host.wait(is_kept, "a restart keeps the index", 200)
+
+    def test_without_an_order_changes_between_pages_repeat_and_hide_nothing(self):
+        host = self.start(tables(CPP[0], ["stated"]))
+        states = {f"d{number}": state_of("on", number) for number in range(60)}
+        import_states(host, "stated", states)
+        wait_indexed(host, "stated")
+        for where in ("status=on", "delay>=0"):
+            listed, cursor = [], []
+            while cursor is not None:
+                lines, trailer = page(host, "stated", where=where, limit=7, cursor=cursor)
+                listed, cursor = listed + [line["id"] for line in lines], trailer["next"]
+                for number, name in enumerate(states):
+                    reading = state_of("on", number * len(listed) % 61)
+                    self.assertEqual(
+                        204, host.ask("stated", name, "put", {"reading": reading, "then": ""})[0]
+                    )
+            self.assertCountEqual(states, listed)
 
     def test_expiry_and_a_host_without_a_store(self):
         application = tables(CPP[0], ["stated"], erase_after="1s")
