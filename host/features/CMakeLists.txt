@@ -9,7 +9,8 @@ target_link_libraries(shoal_routes PRIVATE nlohmann_json::nlohmann_json)
 set_target_properties(shoal_routes PROPERTIES UNITY_BUILD_BATCH_SIZE 40)
 
 # The engine with the features' lane parts, which is all that a simulator needs.
-shoal_library(shoal_lanes PRECOMPILED lanes SOURCES lane_parts.cpp ${lane_sources} LINKS shoal_api shoal_engine)
+shoal_library(shoal_lanes PRECOMPILED lanes SOURCES lane_parts.cpp ${lane_sources}
+  LINKS shoal_api shoal_engine)
 target_compile_definitions(shoal_lanes PRIVATE XXH_INLINE_ALL)
 
 # These have libraries of their own.
