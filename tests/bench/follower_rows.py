@@ -1,7 +1,6 @@
 """The rows of 10,000 followers. The kernel stamps each event's arrival, so that this script's own speed is no
 part of a figure."""
 
-import concurrent.futures
 import contextlib
 import itertools
 import random
@@ -26,29 +25,29 @@ SO_TIMESTAMPNS = 35
 
 class Follower:
     def __init__(self, ingress, token, name):
-        plain = ingress.connect()
-        plain.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
-        self.tls = ingress.context.wrap_socket(plain, server_hostname="localhost")
+        self.socket = ingress.connect()
+        self.socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
+        if ingress.has_tls:
+            self.socket = ingress.context.wrap_socket(self.socket, server_hostname="localhost")
         head = f"GET /v1/entities/target/{name}/states HTTP/1.1\r\nHost: localhost\r\n"
-        self.tls.sendall(f"{head}Authorization: Bearer {token}\r\n\r\n".encode())
-        assert self.tls.recv(4096).startswith(b"HTTP/1.1 200")
+        self.socket.sendall(f"{head}Authorization: Bearer {token}\r\n\r\n".encode())
 
     def arrival_s(self):
         """Reads the next state, and returns when it arrived, in Unix time."""
         while True:
-            ((_, _, stamp),) = socket.socket.recvmsg(self.tls, 1, 64, socket.MSG_PEEK)[1]
-            if self.tls.recv(4096).startswith(b"event: state"):
+            ((_, _, stamp),) = socket.socket.recvmsg(self.socket, 1, 64, socket.MSG_PEEK)[1]
+            if b"event: state" in self.socket.recv(4096):
                 seconds, nanoseconds = struct.unpack("qq", stamp)
                 return seconds + nanoseconds / 1e9
 
 
 @contextlib.contextmanager
-def followed(rows, name_of):
-    """Yields a host, its and another member's followers, and their memory in MiB. A host needs 2.7 file
-    descriptors for each follower, so they are spread over two members."""
+def followed(rows, name_of, **settings):
+    """Yields a member, all followers, and a function for their memory in MiB. They are spread over two
+    members, so that a limit of 20,000 open files suffices."""
     files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    ingresses = [rows.new_ingress(), rows.new_ingress()]
+    ingresses = [rows.new_ingress(**settings) for _ in range(2)]
     tables = rows.hosts.tables_of(rows.build, {}, {"durability": "state"})
     with contextlib.ExitStack() as stack:
         hosts = rows.members(stack, tables, ingresses)
@@ -61,9 +60,9 @@ def followed(rows, name_of):
             return sum(resident_mb(host.process.pid) for host in hosts) / 1.048576
 
         before, tokens = resident_mib(), itertools.repeat(rows.credentials.admin)
-        with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            followers = list(pool.map(Follower, itertools.cycle(ingresses), tokens, names))
-        stack.callback(lambda: [one.tls.close() for one in followers])
+        followers = list(map(Follower, itertools.cycle(ingresses), tokens, names))
+        for one in followers:
+            assert stack.enter_context(one.socket).recv(4096).startswith(b"HTTP/1.1 200")
         yield hosts[0], followers, lambda: resident_mib() - before
 
 
@@ -90,7 +89,7 @@ def follow_update_ms(rows):
 
 def follow_fan_out_ms(rows):
     runs = []
-    with followed(rows, lambda _: "all") as (host, followers, _):
+    with followed(rows, lambda _: "all", tls=False) as (host, followers, _):
         for _ in range(FAN_OUTS):
             began = add(host, "all")
             let_pass(FAN_OUT_PAUSE_S)  # leaves the processors to the hosts

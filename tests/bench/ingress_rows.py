@@ -46,8 +46,8 @@ class IngressRows:
         found = kafka_rows.measure_in_turn({"figure": figure, "floor": floor}, name, self.runs)
         return [row(name, unit, [list(zip(found["figure"], found["floor"]))], COMMAND, more_is_better)]
 
-    def new_ingress(self):
-        return self.ingresses.Ingress(self.credentials, drain_period="0s")
+    def new_ingress(self, **settings):
+        return self.ingresses.Ingress(self.credentials, drain_period="0s", **settings)
 
     def load(self, ingress, connections=CONNECTIONS, keys="plain"):
         words = [self.build / "bench_https_load", ingress.port, self.token, connections, SECONDS, keys]
