@@ -316,6 +316,8 @@ void Connection::written() {
   if (state_ == State::reading) return post(&Connection::parse);  // after 100 Continue
   set_buffered(0);
   if (state_ == State::streaming && stream_) {
+    output_.shrink_to_fit();  // streams are many, and mostly silent
+    input_.shrink_to_fit();
     set_deadline(Clock::now() + poll_interval());
     if (subscription_ && !awaits_change_) await_change();
     return;
