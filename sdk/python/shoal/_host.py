@@ -37,6 +37,7 @@ CONFLICT_ADVICE = (
 )
 
 _generations: list["Generation"] = []
+_collecting = threading.Lock()  # `gc.collect` does nothing while another thread collects
 
 
 class HostContext(_bridge.Turn, Context[Any]):
@@ -154,9 +155,12 @@ class Generation:
             _types.adapter_of.cache_clear,
         ):
             clear_cache()
-        gc.collect()  # turns allocate too little to trigger it
-        if importer():
-            gc.collect()  # an entity in a traceback is untracked, and has hidden its class from the first one
+        # Turns allocate too little to trigger a collection. An entity in a traceback is untracked, and hides
+        # its class from the first one.
+        with _collecting:
+            gc.collect()
+            if importer():
+                gc.collect()
         if importer():
             cause = (
                 "a thread, a cache or a registered callback refers to its code: end these in shoal.on_unload"
