@@ -210,7 +210,7 @@ void Connection::take_answer(const Answer& answer) {
   if (is_change && !output_.empty()) return;  // `written` asks again
   if (subscription_ && !subscription_->is_allowed())
     return is_change ? linger() : respond(subscription_->give_up());
-  const std::string& target = reader_.request().target;
+  const std::string_view target = is_change ? std::string_view() : reader_.request().target;
   Response response;
   try {
     response =

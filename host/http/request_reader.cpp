@@ -110,12 +110,14 @@ class RequestReader::Parser final : public boost::beast::http::basic_parser<true
   SingleField traceparent_;
 };
 
-RequestReader::RequestReader() { reset(); }
+RequestReader::RequestReader() = default;
 RequestReader::~RequestReader() = default;
 
-void RequestReader::reset() { parser_ = std::make_unique<Parser>(); }
+// The next parser is made on demand, so that idle connections and streams have none.
+void RequestReader::reset() { parser_.reset(); }
 
 std::optional<Response> RequestReader::read(std::string& input) {
+  if (!parser_) parser_ = std::make_unique<Parser>();
   const bool had_header = has_header();
   Parser::Code failure;
   std::size_t used = 0;
@@ -131,11 +133,15 @@ std::optional<Response> RequestReader::read(std::string& input) {
   return std::nullopt;
 }
 
-bool RequestReader::has_header() const { return parser_->is_header_done(); }
-bool RequestReader::is_complete() const { return parser_->is_done(); }
-Request& RequestReader::request() { return parser_->request; }
+bool RequestReader::has_header() const { return parser_ && parser_->is_header_done(); }
+bool RequestReader::is_complete() const { return parser_ && parser_->is_done(); }
 bool RequestReader::keeps_alive() const { return parser_->is_http_1_1 && parser_->keep_alive(); }
 bool RequestReader::expects_continue() const { return parser_->expects_continue; }
+
+Request& RequestReader::request() {
+  if (!parser_) parser_ = std::make_unique<Parser>();
+  return parser_->request;
+}
 
 std::size_t RequestReader::body_bytes_expected() const {
   return parser_->chunked() ? body_bytes_max : parser_->content_length().value_or(0);
