@@ -115,13 +115,14 @@ void add_waiting_entities(const engine::OpenType& type, std::vector<management::
 
 void add_type_warnings(const engine::OpenType& type, const config::Config& config,
                        std::vector<management::HealthIssue>& issues) {
-  const auto add_counted = [&](const char* code, std::uint64_t count) {
-    if (count == 0) return;
-    issues.push_back({.code = code, .count = count, .type = type.name});
-    management::add_default_texts(issues.back());
-    issues.back().message += " on this host";
+  const auto add_counted = [&](management::HealthIssue issue) {
+    if (issue.count == 0) return;
+    issue.type = type.name;
+    management::add_default_texts(issue);
+    issue.message += " on this host";
+    issues.push_back(std::move(issue));
   };
-  add_counted("parked_entities", type.sum(&engine::TypeCounters::parked));
+  add_counted({.code = "parked_entities", .count = type.sum(&engine::TypeCounters::parked)});
   add_waiting_entities(type, issues);
   if (type.sum(&engine::TypeCounters::state_outside_events) > 0) {
     issues.push_back({.code = "state_outside_events",
@@ -130,11 +131,12 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
                       .type = type.name});
   }
   if (config::settings_of(config, type.name).source_order == "timestamp")
-    add_counted("records_reordered", type.sum(&engine::TypeCounters::reordered_in_logs));
+    add_counted({.code = "records_reordered", .count = type.sum(&engine::TypeCounters::reordered_in_logs)});
   if (std::string failure = worker_failure(type); !failure.empty())
     issues.push_back({.code = "failing_workers", .message = std::move(failure), .type = type.name});
-  add_counted("retrying_asks_full", type.sum(&engine::TypeCounters::shards_blocked));
-  add_counted("dead_letters_full", type.sum(&engine::TypeCounters::shards_full_of_letters));
+  add_counted({.code = "retrying_asks_full", .count = type.sum(&engine::TypeCounters::shards_blocked)});
+  add_counted(
+      {.code = "dead_letters_full", .count = type.sum(&engine::TypeCounters::shards_full_of_letters)});
   add_request_window_warning(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
     const auto turn = type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());

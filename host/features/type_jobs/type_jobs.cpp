@@ -109,15 +109,16 @@ class JobMonitor {
     const auto& deadlines = lane.part<engine::ErasureDeadlines>();
     for (const auto& [log, durable] : lane.core().ctx.shards.durable()) {  // `for_each` would wake them
       const engine::Shard& shard = *durable.shard;
-      const auto add = [&](const char* code, std::string cause) {
-        issues.push_back({.code = code,
-                          .cause = std::move(cause),
-                          .type = shard.type().name,
-                          .shards = {shard.id().value}});
+      const auto add = [&](HealthIssue issue) {
+        issue.type = shard.type().name;
+        issue.shards = {shard.id().value};
+        issues.push_back(std::move(issue));
       };
       if (!shard.is_open()) continue;
-      if (publishing.is_pending(shard)) add("publish_incomplete", publishing.obstacle(shard));
-      if (deadlines.is_overdue(shard)) add("erasure_overdue", engine::ErasureDeadlines::obstacle(shard));
+      if (publishing.is_pending(shard))
+        add({.code = "publish_incomplete", .cause = publishing.obstacle(shard)});
+      if (deadlines.is_overdue(shard))
+        add({.code = "erasure_overdue", .cause = engine::ErasureDeadlines::obstacle(shard)});
     }
     return issues;
   }
