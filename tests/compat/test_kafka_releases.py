@@ -4,6 +4,7 @@ releases/, on a real broker."""
 import unittest
 
 import samples
+import topics  # samples has put it on the path
 
 
 class KafkaReleases(unittest.TestCase):
@@ -23,6 +24,36 @@ class KafkaReleases(unittest.TestCase):
                 host.check(release)
 
         samples.check_every_release(self, check)
+
+    def test_raising_the_version_publishes_no_state_again(self):
+        tables = {**samples.APPLICATION, "sinks": [{"name": "states", "topic": "states"}]}
+
+        def publish(kind):
+            tables[f"types.{kind}"] = {**tables[f"types.{kind}"], "publish": "states"}
+            succeed("apply", host.write_application(tables), "--yes")
+
+        def succeed(*words):
+            code, *text = host.shoal(*words)
+            self.assertEqual(0, code, text)
+
+        def existing():
+            return sorted(
+                "shoal-existing" in dict(record.headers) for record in topics.read(broker.bootstrap, "states")
+            )
+
+        with samples.Broker() as broker, samples.SampleHost(broker=broker) as host:
+            topics.create(broker.bootstrap, {"states": 1})
+            samples.unpack(samples.FOLDER / "0.3.0", "export", host)
+            host.journal("import", "--from", host.folder / "export")
+            host.start_ready()
+            publish("register")
+            host.add("third")
+            host.wait_equal([False] * 3, existing, "the registers' changes")
+            succeed("cluster", "raise-version", samples.VERSION)
+            publish("plain")
+            host.wait(lambda: True in existing(), "the other type's state is published")
+            host.add("fourth")
+            host.wait_equal([False] * 6 + [True], existing, "the changes, and that one state")
 
 
 if __name__ == "__main__":

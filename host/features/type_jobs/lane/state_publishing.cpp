@@ -24,12 +24,14 @@ const std::string* StatePublishing::topic_of(const Shard& shard) const {
 }
 
 // Progress counts only for its topic. A stream of events gets no states unless an operator asks for them.
-void StatePublishing::follow_topic(const Shard& shard) const {
+void StatePublishing::follow_topic(const Shard& shard) {
   Annotations& annotations = shard.journal()->annotations();
   const std::string* topic = topic_of(shard);
   if (topic == nullptr) return;
   if (annotations.of(published_kind).size() == 1 && annotations.value(published_kind, *topic) > 0) return;
-  const std::uint64_t progress = std::max(annotations.value(published_kind), journal::published_none);
+  const std::uint64_t progress = published_earlier_.erase(shard.journal()->log_shard()) > 0
+                                     ? journal::published_all
+                                     : std::max(annotations.value(published_kind), journal::published_none);
   shard.journal()->forget_published();
   if (ctx_.shards.find(shard.type_number())->plan.policy.durability == Durability::state)
     annotations.set({published_kind, *topic, progress});
@@ -48,6 +50,7 @@ Result<void> StatePublishing::start(const Shard& shard) {
   const std::string* topic = topic_of(shard);
   if (topic == nullptr)
     return error(ErrorCode::unavailable, "the sink of type {} is not open yet: see 'shoal why'", type);
+  published_earlier_.erase(shard.journal()->log_shard());
   shard.journal()->forget_published();
   shard.journal()->annotate({published_kind, *topic, journal::published_none});
   jobs_[shard.journal()->log_shard()] = {};
@@ -67,11 +70,16 @@ std::string StatePublishing::obstacle(const Shard& shard) const {
 }
 
 void StatePublishing::tick() {
-  if (cluster::active_version() < published_states_version) return;
+  const bool can_log_progress = cluster::active_version() >= published_states_version;
+  std::erase_if(published_earlier_, [this](journal::LogShard log) {
+    return !ctx_.shards.durable().contains(log) || ctx_.shards.find(log.type)->plan.policy.publish.empty();
+  });
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.policy.publish.empty()) continue;
-    type.for_each_awake([this](const Shard& shard) {
-      if (!shard.is_durable() || !shard.is_open() || shard.is_closing()) return;
+    type.for_each_awake([&](const Shard& shard) {
+      if (!shard.is_durable()) return;
+      if (!can_log_progress) published_earlier_.insert(shard.journal()->log_shard());
+      if (!can_log_progress || !shard.is_open() || shard.is_closing()) return;
       follow_topic(shard);
       if (is_pending(shard)) jobs_.try_emplace(shard.journal()->log_shard());
     });

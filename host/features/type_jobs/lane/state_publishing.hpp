@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "host/engine/context/lane_part.hpp"
@@ -34,13 +35,15 @@ class StatePublishing : public LanePart {
   };
 
   const std::string* topic_of(const Shard& shard) const;
-  void follow_topic(const Shard& shard) const;
+  void follow_topic(const Shard& shard);
   bool step();
   Result<void> publish_some(Shard& shard, const std::string& topic);
 
   LaneContext& ctx_;
   Outflow& outflow_;
   std::map<journal::LogShard, Job> jobs_;
+  // The shards that have published before the log could say so. Raising the version repeats no output.
+  std::set<journal::LogShard> published_earlier_;
 };
 
 }  // namespace shoal::engine
