@@ -42,8 +42,9 @@ class Model(unittest.TestCase):
 
         def migrate():
             """The second call reverts the states."""
+            devices.erase_unstored()
             application["module"] = modules[1 - modules.index(application["module"])]
-            host.apply(tables(**application))
+            host.apply(tables(**application), *(("--allow", "reset") if modules is CPP else ()))  # for `bare`
             devices.migrated()
 
         events = [kill, kill, restart, restart, lose_store, change_without_index, migrate, migrate]
