@@ -7,6 +7,7 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
+from ._errors import Retry
 from ._turn import Turn
 
 if TYPE_CHECKING:
@@ -19,6 +20,13 @@ async def _outcome(awaitable: Awaitable[object]) -> tuple[object, BaseException 
         return await awaitable, None
     except BaseException as error:
         return None, error
+
+
+def _cause_of(error: BaseException) -> BaseException:
+    """Return a task group's first failure. That is a `Retry` only if the group has no other."""
+    while isinstance(error, BaseExceptionGroup):
+        error = (error.split(Retry)[1] or error).exceptions[0]
+    return error
 
 
 class EventLoop:
@@ -48,7 +56,7 @@ class EventLoop:
             turn._share(self._thread.ident or 0)
         result, error = asyncio.run_coroutine_threadsafe(_outcome(value), self._loop).result()
         if error is not None:
-            raise error
+            raise _cause_of(error)
         return result
 
     def stuck_thread(self, limit_s: float) -> int | None:

@@ -147,3 +147,20 @@ def test_async_methods_of_all_kits_share_a_loop(kit_of):
     for _ in range(2):
         asyncio.run(inside_a_loop())
     assert len(loops) == 1
+
+
+@pytest.mark.parametrize("last", [shoal.Retry, KeyError])
+def test_a_task_group_is_retried_unless_it_has_another_error(kit_of, last):
+    async def fail(kind):
+        raise kind("down")
+
+    @shoal.flow(to="out", batch=shoal.Batch())
+    async def write(numbers: list[int]) -> list[int]:
+        async with asyncio.TaskGroup() as outer:
+            outer.create_task(fail(shoal.Retry))
+            async with asyncio.TaskGroup() as inner:
+                inner.create_task(fail(last))
+        return numbers
+
+    with pytest.raises(last, match="down"):
+        kit_of(write).send(write, "a", 1, worker=0)
