@@ -107,8 +107,8 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "load a module that can read the states",
      .command = "shoal entity parked {type}"},
     {.code = "dead_letters",
-     .next_step = "fix the producer or the module, and then run 'shoal dead-letters replay'; this warning "
-                  "ends a minute after the last failure",
+     .next_step = "fix the producer or the module, and run 'shoal dead-letters replay' if any are pending; "
+                  "this warning ends a minute after the last failure",
      .command = "shoal dead-letters"},
     {.code = "dead_letters_full",
      .message = "type {type}: {count} of its shards accept no reliable tells",
