@@ -113,8 +113,8 @@ struct Route {
     static_assert(is_handled,
                   "the receiver does not handle this message: declare it with .on<Message>(name, codec)");
     static_assert(is_its_reply,
-                  "the handler's shoal::Answer<T> does not match the reply: T must be what the receiver's "
-                  "handler returns, or what its .on<Message, Reply> declares");
+                  "the handler's shoal::Answer<T> does not match the reply, or none is declared: T must be "
+                  "what the receiver's handler returns, or what its .on<Message, Reply> declares");
   }
 
   // Only a route whose address is used somewhere has this variable, and so is among the `sent_messages`.
