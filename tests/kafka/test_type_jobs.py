@@ -6,6 +6,7 @@ import pathlib
 import sys
 import tempfile
 import unittest
+from typing import ClassVar
 
 from confluent_kafka import OFFSET_BEGINNING
 
@@ -18,18 +19,18 @@ from host_case import HostCase
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
-from cluster_hosts import Member  # noqa: E402
+from cluster_hosts import Member
 
 COUNT = 20_000
 MODULES = [{"path": shoal_host.DURABLE_MODULE}]
 
 
 class TypeJobs(HostCase):
-    SETTINGS = {
+    SETTINGS: ClassVar = {
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "allow.everyone.if.no.acl.found": "true",
     }
-    TOPICS = {"states": 3}
+    TOPICS: ClassVar = {"states": 3}
 
     def succeed(self, host, *words):
         code, out, err = host.shoal(*words, seconds=180)
