@@ -48,6 +48,13 @@ std::vector<std::string> ids_of_lines(std::string_view lines) {
   return ids;
 }
 
+// `shoal tell --ids` would take a line with a separator for a table's row.
+std::string as_one_column(std::string_view encoded_id) {
+  std::string text;
+  for (const char one : encoded_id) text += one == ',' ? "%2C" : one == ';' ? "%3B" : std::string(1, one);
+  return text;
+}
+
 Error unreadable_states(std::uint64_t count) {
   return error(
       ErrorCode::failed,
@@ -61,19 +68,19 @@ Exit list_all_entities(const Client& client, ListingOptions request) {
   std::uint64_t errors = 0;
   const bool is_json = request.has_states || !request.fields.empty() || client.format == Format::json;
   for (bool has_more = true; has_more;) {
-    if (!request.cursor.empty() && !request.counts) {
-      task.set_resume_advice("the listing is incomplete: continue it with --cursor " +
-                             printable(request.cursor));
-    }
     request.limit = std::min<std::uint64_t>(request.entities_max - entities, management::page_limit_max);
     SHOAL_TRY(page, fetch_page(task, request));
     const management::ListingTrailer& trailer = page.trailer;
     if (is_json) std::cout << page.lines;
     for (const std::string& id : ids_of_lines(is_json ? std::string_view() : page.lines))
-      std::cout << printable(id) << '\n';
+      std::cout << printable(as_one_column(id)) << '\n';
     if (!std::cout.flush())
       return error(ErrorCode::failed, "the listing is incomplete, because its output cannot be written");
     request.cursor = trailer.next;
+    if (!request.cursor.empty() && !request.counts) {
+      task.set_resume_advice("the listing is incomplete: continue it with --cursor " +
+                             printable(request.cursor));
+    }
     entities += trailer.entities;
     errors += trailer.errors;
     task.progress(fmt::format("listed {} entities ({} %)", entities, trailer.percent));

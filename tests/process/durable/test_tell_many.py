@@ -12,7 +12,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 
-from shoal_host import SHOAL, Host  # noqa: E402
+from shoal_host import SHOAL, Host
 
 ONE = '{"by":1}'
 
@@ -52,6 +52,12 @@ class TellMany(unittest.TestCase):
         self.assertEqual({"a": 111, "b": 102, "c%20d": 111}, self.sums())
         nobody = self.tell("--where", "sum<0", "add", ONE, "--yes")
         self.assertEqual((0, "0 told, 0 failed, 0 unconfirmed\n"), nobody[:2])
+
+    def test_the_output_of_a_listing_is_a_file_of_ids(self):
+        self.assertEqual(0, self.tell("a,b;c", "add", ONE)[0])
+        listed = self.host.shoal("entity", "list", "register")[1]
+        self.assertEqual(0, self.tell_file(listed.encode(), "add", ONE, "--yes")[0])
+        self.assertEqual({"a,b;c": 2}, self.sums())
 
     def test_bad_input_sends_nothing(self):
         for content, cause in (
