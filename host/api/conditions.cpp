@@ -1,19 +1,27 @@
 #include "host/api/conditions.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <optional>
 #include <utility>
 
 #include "host/api/json_text.hpp"
+#include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/json_decoder.hpp"
 
 namespace shoal::management {
 namespace {
 
 constexpr std::size_t sort_key_bytes_max = 256;
-constexpr std::string_view time_pattern = "0000-00-00T00:00:00.000000000";
-constexpr std::size_t whole_seconds_bytes = time_pattern.find('.');
+constexpr std::size_t date_bytes = std::string_view("2026-03-01").size();
+
+std::optional<shoal::detail::Instant> instant_of_text(std::string_view text) {
+  if (text.size() <= date_bytes || text[4] != '-') return std::nullopt;
+  return shoal::detail::IsoTimeParser::parse(text);
+}
 
 std::string key_of_kind(ValueKind kind) { return {static_cast<char>(kind)}; }
 
@@ -30,9 +38,9 @@ std::string key_of_number(long double number) {
 
 std::string key_of_string(std::string_view text) {
   std::string key = key_of_kind(ValueKind::string);
-  if (is_utc_time(text)) {
-    text = text.substr(0, text.find('Z'));
-    return key.append(text).append(time_pattern.substr(text.size())) + '\0';
+  if (const auto time = instant_of_text(text)) {
+    const shoal::detail::IsoTimeText in_utc(time->seconds, {});
+    if (in_utc.view().ends_with('Z')) return fmt::format("{}{}{:09}", key, in_utc.view(), time->ns) + '\0';
   }
   for (const char byte : text) {
     if (byte == '\0' || byte == '\1') key.push_back('\1');
@@ -48,11 +56,10 @@ std::string_view without_blanks(std::string_view text) {
 
 }  // namespace
 
-bool is_utc_time(std::string_view text) {
-  if (text.ends_with('Z')) text.remove_suffix(1);
-  const auto fits = [](char one, char form) { return form == '0' ? one >= '0' && one <= '9' : one == form; };
-  return text.size() >= whole_seconds_bytes &&
-         std::ranges::equal(text, time_pattern.substr(0, text.size()), fits);
+bool is_time_text(std::string_view text) { return instant_of_text(text).has_value(); }
+
+bool is_date_text(std::string_view text) {
+  return text.size() == date_bytes && shoal::detail::IsoTimeParser::parse(text);
 }
 
 std::string value_key(std::string_view json) {

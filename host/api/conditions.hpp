@@ -21,8 +21,9 @@ inline ValueKind kind_of_key(std::string_view key) { return static_cast<ValueKin
 std::string sort_key(std::string key);
 // For example "a number".
 std::string_view text_of(ValueKind kind);
-// Whether the text is an RFC 3339 time in UTC. Its key does not depend on the number of decimals.
-bool is_utc_time(std::string_view text);
+// Whether the text is an ISO 8601 date with a time. Its key depends only on the instant.
+bool is_time_text(std::string_view text);
+bool is_date_text(std::string_view text);
 
 struct Condition {
   enum class Operator : std::uint8_t { equal, unequal, less, at_most, greater, at_least };

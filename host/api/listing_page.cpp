@@ -15,6 +15,11 @@ namespace {
 
 constexpr std::size_t query_terms_max = 32;
 
+// It precedes the value in a client's cursor, which would skip entities in any other order.
+std::string order_of_cursor(const ListingRequest& request) {
+  return request.order.empty() ? "" : (request.is_descending ? '-' : '+') + request.order + '\0';
+}
+
 // Without a declaration, only a state can show that a query names a wrong field or value.
 Result<void> check_against(std::string_view state, std::string_view field, const Condition* condition) {
   if (find_json(state, field.substr(0, field.find('.'))).empty()) {
@@ -50,8 +55,11 @@ Result<ListingQuery> read_listing_query(ListingRequest request) {
     query.conditions.push_back(std::move(condition));
   }
   SHOAL_TRY(from, read_listing_cursor(given.cursor));
-  if (!given.cursor.empty() && from.value.empty() == query.is_ordered())
+  const std::string order = order_of_cursor(given);
+  const bool has_same_order = from.value.starts_with(order) && (from.value != order) == query.is_ordered();
+  if (!given.cursor.empty() && !has_same_order)
     return refuse("the cursor is from a listing with another order: omit it to start over");
+  from.value.erase(0, order.size());
   query.from = std::move(from);
   return query;
 }
@@ -146,7 +154,9 @@ std::string ListingPage::write() const {
     constexpr std::uint64_t tag_end = ListingPosition::tag_end;
     const std::uint64_t passed = query_->is_ordered() ? 0 : end_->shard * tag_end + end_->position.tag;
     trailer.percent = static_cast<std::uint32_t>(100 * passed / (end_->shard_count * tag_end));
-    trailer.next = write_listing_cursor(*end_);
+    ListingCursor next = *end_;
+    next.value.insert(0, order_of_cursor(query_->request));
+    trailer.next = write_listing_cursor(next);
   }
   return page.append(write_json(value_of(trailer))).append("\n");
 }

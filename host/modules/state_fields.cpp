@@ -1,6 +1,7 @@
 #include "host/modules/state_fields.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include "host/modules/stored_shapes.hpp"
@@ -28,7 +29,13 @@ ValueKind kind_of_shape(const Shape& shape) {
   if (kind == "none") return ValueKind::null;
   if (kind == "boolean") return ValueKind::boolean;
   if (kind == "integer" || kind == "float" || kind == "double") return ValueKind::number;
-  return kind == "string" || kind == "time" || kind == "enum" ? ValueKind::string : ValueKind::composite;
+  // The last two are Python's.
+  constexpr std::array<std::string_view, 5> texts{"string", "time", "enum", "DateType", "UUIDType"};
+  return std::ranges::count(texts, kind) > 0 ? ValueKind::string : ValueKind::composite;
+}
+
+bool is_uuid_text(std::string_view text) {
+  return text.size() == 36 && text.find_first_not_of("0123456789abcdef-") == std::string_view::npos;
 }
 
 Result<DeclaredField> find_declared(const EntityType& type, std::string_view path, FieldUse use) {
@@ -59,6 +66,13 @@ Result<DeclaredField> find_declared(const EntityType& type, std::string_view pat
     field.shape = shape_at(member->shape);
   }
   if (use == FieldUse::shown || kind_of_shape(*field.shape) != ValueKind::composite) return field;
+  if (field.shape->kind.ends_with("Type")) {
+    return error(
+        ErrorCode::invalid_argument,
+        "the field \"{}\" of type {} is stored as text that does not sort like its value: keep a number "
+        "in another field, and use that",
+        path, type.name);
+  }
   const bool is_object = field.shape->kind == "object";
   return error(ErrorCode::invalid_argument, "the field \"{}\" of type {} is not a single value: use {}", path,
                type.name,
@@ -83,8 +97,14 @@ Result<void> check_condition(const EntityType& type, const management::Condition
     if (std::ranges::count(shape.members, condition.value, &Shape::Member::name) > 0) return success();
     expected = "one of " + member_names(shape);
   } else if (shape.kind == "time") {
-    if (management::is_utc_time(condition.value)) return success();
-    expected = "a time in UTC, such as 2026-03-01T12:00:00Z";
+    if (management::is_time_text(condition.value)) return success();
+    expected = "a date with a time, such as 2026-03-01T12:00:00Z";
+  } else if (shape.kind == "DateType") {
+    if (management::is_date_text(condition.value)) return success();
+    expected = "a date, such as 2026-03-01";
+  } else if (shape.kind == "UUIDType") {
+    if (is_uuid_text(condition.value)) return success();
+    expected = "a UUID in lower case, with hyphens";
   } else {
     if (kind_of_shape(shape) == given) return success();
     expected = management::text_of(kind_of_shape(shape));

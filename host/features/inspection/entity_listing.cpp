@@ -227,6 +227,8 @@ class PageListing : public std::enable_shared_from_this<PageListing> {
 
 void list_page(HostParts& host, const management::ListingRequest& request, const management::ListingCursor&,
                Callback<std::string> done) {
+  auto query = prepare_query(host, request);
+  if (!query) return done(query.error());
   const bool is_query = request.reads_fields() || request.counts;
   if (is_query && cluster::active_version() < management::queries_version) {
     return done(
@@ -235,8 +237,6 @@ void list_page(HostParts& host, const management::ListingRequest& request, const
               "run 'shoal cluster raise-version {0}'",
               management::queries_version));
   }
-  auto query = prepare_query(host, request);
-  if (!query) return done(query.error());
   const bool asks_all = query.value().is_ordered() || request.counts ||
                         (!request.where.empty() && request.limit <= short_page_entities);
   std::make_shared<PageListing>(host, std::move(query).value(), std::move(done))

@@ -2,6 +2,7 @@
 test_model.py has the random queries."""
 
 import json
+import pathlib
 import shutil
 import tempfile
 import unittest
@@ -9,7 +10,8 @@ import unittest
 from devices import CPP, Devices, get, import_states, page, pages, state_of, tables, wait_indexed
 
 # isort: split
-from ingress_host import Credentials, Ingress  # devices has put these on the path
+import environment  # devices has put these on the path
+from ingress_host import Credentials, Ingress
 from shoal_host import Host
 
 FLEET = {
@@ -18,6 +20,20 @@ FLEET = {
     "c": state_of("online", 5, "JFK"),
     "d": state_of("online", -2, "LGA"),
 }
+TRIPS = """
+import datetime, decimal, uuid
+import shoal
+
+class Trip(shoal.Entity):
+    seen: datetime.datetime | None = None
+    day: datetime.date | None = None
+    ticket: uuid.UUID | None = None
+    fare: decimal.Decimal | None = None
+
+    @shoal.handler
+    def cancel(self, ctx: shoal.Context) -> None:
+        self.day = None
+"""
 
 
 def ids(host, kind, **parameters):
@@ -46,6 +62,10 @@ class Queries(unittest.TestCase):
 
         self.assertEqual("a\n", shown("--where", "status=offline", "--where", "place.airport = JFK"))
         self.assertEqual("a\nc\n", shown("--order", "delay", "--descending", "--limit", "2"))
+        cursor = page(host, "stated", order="delay", limit=1)[1]["next"]
+        for other in ({"order": "status"}, {"order": "delay", "descending": "true"}):
+            code, text = get(host, "stated", cursor=cursor, **other)
+            self.assertEqual((400, True), (code, "another order" in text), other)
         self.assertEqual("2\n", shown("--where", "delay>0", "--count"))
         self.assertEqual("4\n", shown("--count"))
         line = {"id": "b", "state": {"place.airport": "EWR", "delay": None}}
@@ -88,7 +108,7 @@ class Queries(unittest.TestCase):
             ("stated", {"order": "delay", "cursor": "5.0.0..z"}, "another order"),
             ("stated", {"cursor": "v01.5.0.0..z"}, "another order"),
             ("gadget", {"where": "mode=turbo"}, "one of eco, boost"),
-            ("gadget", {"where": "seen>yesterday"}, "a time in UTC"),
+            ("gadget", {"where": "seen>yesterday"}, "a date with a time"),
             ("gadget", {"where": "is_on=1"}, "a boolean"),
             ("gadget", {"where": "samples=1"}, "not a single value"),
         ):
@@ -125,6 +145,35 @@ class Queries(unittest.TestCase):
             for name, state in FLEET.items():
                 self.assertEqual(204, host.ask(kind, name, "put", {"reading": state, "then": ""})[0])
             self.assertEqual(["d", "c"], ids(host, kind, where="status=online", order="delay", limit=1))
+
+    def test_times_in_any_zone_dates_and_uuids_of_python(self):
+        environment.activate()
+        source = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "trips.py")
+        source.write_text(TRIPS, encoding="utf-8")
+        module = str(environment.pack(source, source.with_suffix(".shoal")))
+        host = self.start(tables(module, ["trip"], ["seen", "day"]))
+        ticket = "123e4567-e89b-12d3-a456-426614174000"
+        trips = {
+            "a": {"seen": "2026-06-01T13:00:00+02:00", "day": "2026-02-01", "ticket": ticket},
+            "b": {"seen": "2026-06-01T12:30:00Z", "day": "2026-10-01"},
+        }
+        import_states(host, "trip", trips)
+        wait_indexed(host, "trip", "seen")
+        self.assertEqual(["a", "b"], ids(host, "trip", order="seen"))
+        for where in (
+            "seen=2026-06-01T11:00:00Z",
+            "seen<2026-06-01T12:00:00+00:00",
+            "day<2026-03-01",
+            f"ticket={ticket}",
+        ):
+            self.assertEqual(["a"], ids(host, "trip", where=where), where)
+        for where, advice in (
+            ("day=2026-2-1", "a date, such as"),
+            (f"ticket={ticket.upper()}", "lower case"),
+            ("fare>1", "keep a number"),
+        ):
+            code, text = get(host, "trip", where=where)
+            self.assertEqual((400, True), (code, advice in text), text)
 
     def test_one_page_covers_many_shards(self):
         host = self.start(tables(CPP[0], ["stated"], shards=500))
