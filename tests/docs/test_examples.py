@@ -15,7 +15,7 @@ from pages import section, steps
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # This recipe continues in the README's project.
 STRATEGY = ROOT / "docs/recipes/strategy.md"
-# Runs the application that the README begins with.
+# Runs the application of the README's example.
 FEEDING = """
 ```sh
 shoal dev kafka --topic clicks:4 --bootstrap-file kafka.address >kafka.log 2>&1 &
@@ -52,8 +52,8 @@ class Examples(unittest.TestCase):
 
     def test_first_module(self):
         readme = read(ROOT / "README.md")
-        introduction, first_module = readme.partition("\n## ")[0], section(readme, "Your first module")
-        self.follow(first_module, read(STRATEGY), introduction + FEEDING)
+        example, first_module = section(readme, "An example"), section(readme, "Your first module")
+        self.follow(first_module, read(STRATEGY), example + FEEDING)
 
     def test_tutorial(self):
         self.follow(read(ROOT / "docs/tutorial.md"))
