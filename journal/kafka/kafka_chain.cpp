@@ -21,6 +21,11 @@ Claim claim_of(const KafkaHead& head, Epoch epoch, std::uint32_t earlier_lease_m
   return claim;
 }
 
+// Whether the later claim, or else one between the two, has ended the earlier claim's epoch.
+bool fences(const Claim& later, const Claim& earlier) {
+  return later.epoch > earlier.epoch && may_follow(later.decision, later.owner, earlier);
+}
+
 Error at_offset(Offset offset, const std::string& what) {
   return error(ErrorCode::refused, "the message at offset {} {}", offset.value, what);
 }
@@ -118,8 +123,8 @@ Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const 
   }
   if (!is_foreign && head.shard != shard_) return at_offset(offset, "belongs to another type or shard");
   if (!fits_offset(head, offset)) return misplaced_records(offset, head.epoch);
-  if (next_offset_ != offset) restart(offset);
-  if (disproves_base(head)) restart(*first_offset_);
+  if (next_offset_ != offset) restart(offset, std::nullopt);
+  if (disproves_base(head)) restart(*first_offset_, owner_);
   next_offset_ = offset_after(offset);
   if (!base_) seek_base(offset, head, marks);
   if (!base_) return KafkaTaken::passed;
@@ -146,35 +151,45 @@ bool KafkaChain::has_claim_of(const KafkaHead& records) const {
 }
 
 // With a valid base, the chain has the claim of each later epoch, and each epoch's first message continues
-// the sequence numbers, because an owner sends no second message before the first one is committed.
+// the sequence numbers, because an owner sends no second message before the first one is committed. A retry
+// may have repeated a claim behind the base, so a known attempt does not prove that its claim is there.
 bool KafkaChain::disproves_base(const KafkaHead& head) const {
   if (!is_cut_ || !base_ || head.kind != KafkaMessageKind::records) return false;
   if (head.epoch <= epochs_.front().epoch) return false;
   if (head.attempt == attempts_.back() && head.epoch == owner_->epoch)
     return epochs_.back().first == next_ && head.first != next_;
-  return std::ranges::count(attempts_, head.attempt) == 0;
+  return head.epoch < epoch_at(*base_) || std::ranges::count(attempts_, head.attempt) == 0;
 }
 
 Result<void> KafkaChain::check_base() const {
   if (!is_cut_ || base_) return success();
   return at_offset(*first_offset_,
                    "is the first one left, and no checkpoint follows: earlier messages were deleted "
-                   "externally; restore the topic");
+                   "externally, or the log is a copy with other offsets; restore the original topic");
 }
 
-void KafkaChain::restart(Offset first) {
+void KafkaChain::restart(Offset first, std::optional<Claim> skipped) {
   *this = KafkaChain(journal_, shard_);
+  skipped_ = skipped;
   first_offset_ = first;
   is_cut_ = first.value > 0;
   if (!is_cut_) base_ = first;
 }
 
+// In a copy at higher offsets, each claim fences its own records. Such a copy only looks truncated, so it may
+// lack the checkpoint that would disprove a void base.
 void KafkaChain::seek_base(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
-  if (head.kind != KafkaMessageKind::records || head.epoch < skipped_epoch_) return;
-  skipped_epoch_ = head.epoch;
+  if (head.kind == KafkaMessageKind::claim) {
+    const Claim claim = claim_of(head, epoch_at(offset), 0);
+    if (!skipped_ || fences(claim, *skipped_)) skipped_ = claim;
+  }
+  if (head.kind != KafkaMessageKind::records) return;
+  const Claim claim = claim_of(head, head.epoch, head.earlier_lease_ms);
+  if (skipped_ && fences(*skipped_, claim)) return;
+  skipped_ = claim;
   if (!marks.begins_checkpoint) return;
   base_ = offset;
-  owner_ = claim_of(head, head.epoch, head.earlier_lease_ms);
+  owner_ = claim;
   next_ = head.first;
   epochs_.push_back({head.epoch, head.owner, next_, next_});
   attempts_.push_back(head.attempt);

@@ -103,7 +103,7 @@ class KafkaChain {
     Offset offset;
   };
 
-  void restart(Offset first);
+  void restart(Offset first, std::optional<Claim> skipped);
   void seek_base(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
   bool disproves_base(const KafkaHead& head) const;
   bool has_claim_of(const KafkaHead& records) const;
@@ -117,7 +117,7 @@ class KafkaChain {
   std::optional<Offset> next_offset_;
   std::optional<Offset> base_;
   Offset anchor_;
-  Epoch skipped_epoch_;  // the newest one before the base
+  std::optional<Claim> skipped_;  // the newest claim that the messages before the base have shown
   std::optional<Claim> owner_;
   std::vector<OwnedEpoch> epochs_;
   std::vector<std::uint64_t> attempts_;  // KafkaHead::attempt of the claim that began each entry in `epochs_`

@@ -164,6 +164,11 @@ Result<void> KafkaFollower::take_message(Log& log, Offset offset, std::string_vi
     log.end = std::max(log.end, log.next);
     return success();
   }
+  // Only the checkpoint that allowed a deletion is sure to disprove a void base, and the probe may be older.
+  if (offset != log.next) {
+    log.end = std::max(log.end, shared_.topics.end_of(log.place));
+    if (log.probe && log.probe->end) log.probe->end = log.end;
+  }
   std::string bookmark = log.is_scanned && message.value().has_light_begin ? log.chain->bookmark() : "";
   const Offset base = log.chain->base().value_or(offset);
   SHOAL_TRY(taken, log.chain->take(offset, message.value().head, message.value().marks));

@@ -84,6 +84,17 @@ TEST(KafkaWorld, ClaimsThatSkipTheirScanChangeNoResult) {
   EXPECT_GT(skipped, seeds_of_a_run() / 4);
 }
 
+// These seeds have found bugs. A change to the world's draws makes them ordinary seeds.
+TEST(KafkaWorld, HoldsWhereItOnceBroke) {
+  for (const KafkaRun& run : {
+           run_kafka_seed(2213, KafkaBug::none),  // a repeated claim hid a void base
+           run_kafka_seed_with_readers(506),      // likewise
+           run_kafka_seed_with_skips(1499),       // likewise
+           run_kafka_seed_with_bookmarks(1943),   // a copy at higher offsets began at a void checkpoint
+       })
+    EXPECT_TRUE(run.breaches.empty()) << run.breaches.front();
+}
+
 TEST(KafkaWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= seeds_to_replay(); ++seed) {
     const KafkaRun once = run_kafka_seed(seed, KafkaBug::none);

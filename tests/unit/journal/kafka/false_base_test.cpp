@@ -1,5 +1,5 @@
-// Goal: a retried copy of a checkpoint's first message never becomes the start of a log. Method: a topic in
-// memory, to which the test appends such a copy.
+// Goal: a void checkpoint never becomes the start of a log. Method: a topic in memory, to which a retry or a
+// fenced owner appends one.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -32,6 +32,34 @@ TEST(FalseBase, EndsTheEpochAndTheNextOwnerDeletesOnlyAfterItsOwnCheckpoint) {
   two.checkpoint();
   two.settle();
   EXPECT_EQ(kafka.low(0), own);
+}
+
+TEST(FalseBase, AFollowerScansBeyondAnEndThatIsOlderThanADeletion) {
+  sim::MemoryKafka kafka(1);
+  kafka_side::KafkaSide fenced(kafka, 1);
+  kafka_side::KafkaSide owner(kafka, 2);
+  kafka_side::KafkaSide standby(kafka, 3);
+  fenced.claim();
+  owner.claim();
+  const std::int64_t void_checkpoint = kafka.end(0);
+  fenced.checkpoint();
+  fenced.settle();
+  standby.are_ends_current = true;
+  standby.see_end(kafka.end(0));
+  standby.poll();
+  LogFollower& follower = *standby.log->follower();
+  follower.follow("list", ShardId(0));
+  follower.refresh(0);
+  owner.checkpoint();
+  owner.settle();
+  kafka.undelete_from(0, void_checkpoint);
+  standby.poll();
+  std::vector<Epoch> epochs;
+  while (const std::optional<Followed> followed = follower.take()) {
+    EXPECT_EQ(followed->problem, "");
+    if (!followed->records.empty()) epochs.push_back(header_of(followed->records)->epoch);
+  }
+  EXPECT_THAT(epochs, testing::ElementsAre(owner.claims.at(0).epoch));
 }
 
 }  // namespace

@@ -167,7 +167,7 @@ TEST_F(KafkaChainTest, OnlyClaimsBelowTheFirstCheckpointMayBeMissing) {
   EXPECT_EQ(take_at(Offset(40), records(7, 100), begins(100)), records_hold);
   EXPECT_EQ(take(records(3, 50)), records_void) << "a zombie";
   EXPECT_EQ(take(claim(8)), claim_holds);
-  EXPECT_THAT(refusal(Offset(43), records(20, 101)), HasSubstr("claim at offset 19, which is not there"));
+  EXPECT_THAT(refusal(Offset(43), records(42, 101)), HasSubstr("claim at offset 41, which is not there"));
 }
 
 TEST_F(KafkaChainTest, ForeignRecordsAreSkipped) {
@@ -200,6 +200,27 @@ TEST_F(KafkaChainTest, ALaterEpochRevealsAVoidBase) {
   EXPECT_EQ(take(claim(43)), claim_holds);
   EXPECT_EQ(take(records(43, 70)), passed) << "its owner has recovered other records";
   EXPECT_FALSE(chain_.base());
+}
+
+TEST_F(KafkaChainTest, AClaimThatIsRepeatedBehindAVoidBaseDoesNotHideIt) {
+  EXPECT_EQ(take_at(Offset(40), records(3, 50), begins(50)), records_hold);
+  EXPECT_EQ(take(claim(7)), claim_holds);
+  KafkaHead fenced = records(7, 60);
+  fenced.owner = OwnerId(7);
+  EXPECT_EQ(take(fenced, begins(60)), passed) << "its claim was at offset 6, and the repetition fences it";
+  EXPECT_EQ(take(claim(44)), passed);
+  KafkaHead valid = records(44, 60);
+  valid.owner = OwnerId(44);
+  EXPECT_EQ(take(valid, begins(60)), records_hold);
+  EXPECT_EQ(chain_.base(), Offset(44));
+}
+
+TEST_F(KafkaChainTest, AWholeLogThatIsCopiedToHigherOffsetsHasNoBase) {
+  KafkaHead after_gap = records(1, 5, 2);
+  after_gap.owner = OwnerId(1);
+  EXPECT_EQ(take_at(Offset(2), claim(1)), passed);
+  EXPECT_EQ(take(after_gap, {Sequence(5), Sequence(5), false}), passed);
+  EXPECT_THAT(chain_.check_base().error().message, HasSubstr("a copy with other offsets"));
 }
 
 TEST_F(KafkaChainTest, WhatCannotBeIsRefused) {

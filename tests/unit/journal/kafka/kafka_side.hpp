@@ -42,6 +42,7 @@ class KafkaSide final : public LogListener {
       foreign.push_back(offset.value);
     };
     options.ends = [this] { return std::exchange(seen_ends, nullptr); };
+    options.are_ends_current = [this] { return are_ends_current; };
     options.record_bytes_max = 400;
     options.append_bytes_max = 2'000;
     options.chunk_bytes = 300;
@@ -116,6 +117,7 @@ class KafkaSide final : public LogListener {
   std::unique_ptr<KafkaLog> log;
   std::uint32_t partition_count = 1;
   bool gives_back = true;
+  bool are_ends_current = false;
   int wakes = 0;
   std::vector<Claimed> claims;
   std::vector<ClaimRefused> refusals;
