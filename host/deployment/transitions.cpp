@@ -260,7 +260,7 @@ Next after_switching(const Deployment& current, const Answers& answers, Age age)
   }
   if (current.share != 0) {
     next.ended_ms = age.unix_ms;
-    next.baseline = comparison_of(current, answers).old_rate;
+    next.baseline = final_baseline_of(current, answers);
   }
   end_replacement(next);
   return successor(std::move(next));

@@ -202,6 +202,13 @@ FailureRate baseline_of(const Deployment& current, const Answers& answers) {
   return sum;
 }
 
+// No later turn corrects this rate, so the few turns of a short replacement must clearly show an outage.
+FailureRate final_baseline_of(const Deployment& current, const Answers& answers) {
+  const FailureRate rate = comparison_of(current, answers).old_rate;
+  const FailureRate past = current.baseline;
+  return rate.turns < past.turns && lower_limit(rate) <= tolerated_rate(past) ? past : rate;
+}
+
 std::string promotion_obstacle(const Deployment& current, const Answers& answers) {
   std::uint64_t successes = 0;
   for (const Answer& answer : answers) {

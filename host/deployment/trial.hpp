@@ -62,6 +62,8 @@ bool is_judged(const Deployment& current, std::int64_t unix_ms, std::int64_t tri
 Comparison comparison_of(const Deployment& current, const Answers& answers);
 // Returns how `current.old_file` has done since the members loaded it.
 FailureRate baseline_of(const Deployment& current, const Answers& answers);
+// Returns the old file's rate for the trial after the replacement, which is about to complete.
+FailureRate final_baseline_of(const Deployment& current, const Answers& answers);
 // Says what keeps a canary from its next step, other than the hold time. Returns an empty string if nothing
 // does.
 std::string promotion_obstacle(const Deployment& current, const Answers& answers);

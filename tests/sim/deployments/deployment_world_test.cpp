@@ -58,6 +58,8 @@ TEST(DeploymentWorld, KeepsItsPromisesWhereItOnceBrokeThem) {
            232U,   // or was switching
            57U,    // the world's Unix time began at 0, so a trial that had been ended went on
            171U,   // and needed a fallback that one host could not load
+           151U,   // a few unlucky turns of the old version excused a release that throws
+           192U,   // likewise
        })
     EXPECT_EQ(run_world(seed).violation, "") << "seed " << seed;
 }

@@ -180,6 +180,20 @@ TEST_F(TrialTest, MemoryAndDeathsHoldAPromotionBeforeTheyRollBack) {
 
 TEST_F(TrialTest, AnOutageOfBothVersionsIsNoEvidence) { EXPECT_FALSE(changes_on({100, 25, 0, 1'900, 600})); }
 
+TEST_F(TrialTest, AFewUnluckyTurnsOfTheOldVersionDoNotExcuseARelease) {
+  const auto is_rolled_back_after = [this, switching = now_](std::uint64_t old_failures) {
+    now_ = switching;
+    now_.share = full_share;
+    now_.baseline = {30, 1'500};
+    Answers answers = answers_with({0, 0, 0, 40, old_failures});
+    answers[0].report->differences.emplace();
+    now_ = after_reports(now_, answers, {}).value();
+    return changes_on({2'000, 200});
+  };
+  EXPECT_TRUE(is_rolled_back_after(3));
+  EXPECT_FALSE(is_rolled_back_after(10)) << "an outage affects both versions";
+}
+
 TEST_F(TrialTest, ATrialResumesAfterARefusedLoadUnlessItsReleaseIsOneWay) {
   constexpr std::int64_t now_ms = 10 * trial_ms;
   const Target third{.module = "cars", .file = {std::string(64, '3'), "3", 3}, .replaces = v2_, .since = 3};
