@@ -97,6 +97,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "turns_retried",
      .next_step =
          "remove the cause, and the turns continue by themselves; if one can never succeed, skip its input"},
+    {.code = "batches_failing",
+     .message = "type {type}: batches keep failing on this host, so their inputs run one at a time",
+     .next_step = "if the same inputs succeed alone, let the handler cope with repeated keys, or lower the "
+                  "batch's size; otherwise let it reject a bad input instead of failing"},
     {.code = "asks_retried",
      .message = "type {type}: asks with retry_for keep failing on this host",
      .next_step = "repair the service that they call; if they can never succeed, skip them"},
@@ -131,6 +135,9 @@ constexpr IssueCode all_issue_codes[] = {
      .cause = "a checkpoint has not ended yet",
      .next_step = "solve the cause, or the issues of the journal and the sinks; the shards then catch up",
      .command = "shoal type purge {type}"},
+    {.code = "journal_undeleted",
+     .message = "the journal of type {type} only grows, and keeps erased entities past their deadline",
+     .next_step = "let the hosts delete the topic's records; they try every 15 s"},
     {.code = "publish_incomplete",
      .message = "the topic of type {type} still lacks some of its existing states",
      .cause = "they are being published",

@@ -1,7 +1,7 @@
 // The module "batches". Its type `rows` appends "KEY VALUE EDITION SIZE" to the file `rows` in the configured
 // folder, with one write for each batch. It throws Retry while the file `down` is there. The first word of a
 // value may say otherwise: `bad` throws, `crash` aborts, and `block FIFO` first reads the FIFO to its end.
-// The type `relay` passes its records on to `rows` as tells.
+// `lone` throws in a batch of several. The type `relay` passes its records on to `rows` as tells.
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -41,6 +41,7 @@ struct Rows {
     for (auto& [ctx, message] : batch) {
       const std::string_view text = message ? message->text : "null";
       if (text.starts_with("bad")) throw std::runtime_error("a bad row");
+      if (text.starts_with("lone") && batch.size() > 1) throw std::runtime_error("too many rows");
       if (text.starts_with("crash")) std::abort();
       if (text.starts_with("block ")) await_writer(std::string(text.substr(6)));
       lines.append(ctx.record() ? ctx.record()->key().value_or("") : ctx.id()).append(" ");

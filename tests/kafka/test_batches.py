@@ -92,6 +92,14 @@ class Batches(BatchCase):
         host.says("inputs has failed, so each of them runs alone: a bad row")
         self.assertEqual((200, "asked"), host.ask("rows", "somebody", "do", "asked"))
 
+    def test_why_reports_batches_whose_inputs_succeed_only_alone(self):
+        records = [(key, b"lone" + value) for key, value in numbered(1_000)]
+        host = self.start(records)
+        self.wait_committed(host, len(records))
+        self.check_rows(records)
+        host.wait(lambda: "batches keep failing" in host.shoal("why")[1], "the warning")
+        self.assertIn("too many rows", host.shoal("why")[1])
+
     def test_a_flow_outlasts_an_outage_and_a_kill_within_a_batch(self):
         gate = Gate(self.folder, "gate")
         self.addCleanup(gate.open)
@@ -172,6 +180,7 @@ class BatchesMore(BatchCase):
         records = numbered(2_000)
         host = self.start(records)
         host.wait(lambda: "the database is down" in host.shoal("why")[1], "`shoal why` has the outage")
+        host.wait(lambda: "input is held up at 200 entities, such as" in host.shoal("why")[1], "all retry")
         self.assertEqual(0, host.stop())
         self.assertEqual(0, self.committed())
         (self.folder / "down").unlink()

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
@@ -13,7 +14,6 @@ namespace {
 
 constexpr std::size_t taken_back_at_once = 256;
 constexpr std::size_t batch_input_bytes_max = 16 * 1024 * 1024;  // the last input may exceed it
-constexpr std::int64_t warning_interval_ns = 10'000 * ns_per_ms;
 
 }  // namespace
 
@@ -86,12 +86,7 @@ bool BlockingRun::take_turns_back() {
 void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   Shard& shard = ctx_.shards.at(done->entity);
   if (!done->items.empty()) {
-    const std::int64_t now_ns = ctx_.turn.steady_now_ns();
-    if (done->repeats_items() && done->status != SHOAL_STATUS_RETRY && now_ns >= next_warning_ns_) {
-      next_warning_ns_ = now_ns + warning_interval_ns;
-      spdlog::warn("type {}: a batch of {} inputs has failed, so each of them runs alone: {}",
-                   shard.type().name, done->items.size(), done->turn.error());
-    }
+    note_outcome(shard, *done);
     if (done->repeats_items()) std::ranges::reverse(done->items);
     returned_batch_ = std::move(done);
     next_item_ = 0;
@@ -105,6 +100,24 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
     settler_.settle(shard, ctx_.turn.input(), result);
   }
   ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
+}
+
+void BlockingRun::note_outcome(const Shard& shard, const BlockingTurn& batch) {
+  BlockingPort& port = *ctx_.shards.find(shard.type_number())->blocking;
+  const std::int64_t now_ns = ctx_.turn.steady_now_ns();
+  if (batch.status == SHOAL_STATUS_RETRY) {
+    std::size_t entity_count = 1;
+    for (std::size_t index = 1; index < batch.items.size(); ++index)
+      entity_count += batch.items[index]->entity == batch.items[index - 1]->entity ? 0U : 1U;
+    return port.batches().pause_retries(entity_count, now_ns);
+  }
+  port.batches().resume_retries();
+  if (!batch.repeats_items()) return;
+  if (port.failed_batches().count(now_ns) == 0) {
+    spdlog::warn("type {}: a batch of {} inputs has failed, so each of them runs alone: {}",
+                 shard.type().name, batch.items.size(), batch.turn.error());
+  }
+  port.failed_batches().add(std::string(batch.turn.error()), now_ns);
 }
 
 void BlockingRun::complete_item() {

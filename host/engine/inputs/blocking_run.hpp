@@ -42,6 +42,7 @@ class BlockingRun {
   bool take_turns_back();
   void complete(std::unique_ptr<BlockingTurn> done);
   bool send_turns(BlockingPort& port);
+  void note_outcome(const Shard& shard, const BlockingTurn& batch);
   void complete_item();
   void send_next(BlockingPort& port, const EntityRef& ready);
   bool await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready);
@@ -59,7 +60,6 @@ class BlockingRun {
   // The batch whose items are being completed, which back-pressure may interrupt.
   std::unique_ptr<BlockingTurn> returned_batch_;
   std::size_t next_item_ = 0;
-  std::int64_t next_warning_ns_ = 0;  // about a failed batch
 };
 
 }  // namespace shoal::engine

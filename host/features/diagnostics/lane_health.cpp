@@ -23,6 +23,7 @@ namespace {
 // expiring.
 constexpr std::uint64_t full_window_percent = 70;
 constexpr std::uint64_t full_rows_percent = 80;
+constexpr std::uint64_t failed_batches_min = 3;
 
 void add_request_window_warning(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
   const std::uint64_t percent = type.requests.bytes_used->load() * 100 / type.requests.bytes_max;
@@ -90,9 +91,11 @@ AffectedOfType sum_affected(const engine::OpenType& type,
 
 management::HealthIssue waiting_issue(std::string code, const std::string& type,
                                       const AffectedOfType& affected) {
-  const std::string others = affected.count == 1 ? "" : fmt::format(" and {} more", affected.count - 1);
+  const std::string which = affected.count == 1
+                                ? "entity " + affected.id
+                                : fmt::format("{} entities, such as {}", affected.count, affected.id);
   return {.code = std::move(code),
-          .message = fmt::format("type {}: the input of entity {}{} waits", type, affected.id, others),
+          .message = fmt::format("type {}: input is held up at {}", type, which),
           .cause = affected.reason,
           .type = type};
 }
@@ -113,6 +116,20 @@ void add_waiting_entities(const engine::OpenType& type, std::vector<management::
   issue.command = fmt::format("shoal entity park {} {}", type.name, management::id_word(unreadable.id));
 }
 
+// A single bad input fails one batch, and is reported as a dead letter.
+void add_failed_batches(const engine::OpenType& type, std::vector<management::HealthIssue>& issues) {
+  std::uint64_t count = 0;
+  std::string cause;
+  for (std::uint32_t lane = 0; type.pool && lane < type.pool->lanes(); ++lane) {
+    const engine::FailedBatches& failed = type.pool->counters(LaneIndex{lane}).failed_batches;
+    const std::uint64_t of_lane = failed.count(engine::steady_ns());
+    count += of_lane;
+    if (of_lane > 0) cause = failed.last_error();
+  }
+  if (count >= failed_batches_min)
+    issues.push_back({.code = "batches_failing", .cause = std::move(cause), .type = type.name});
+}
+
 void add_type_warnings(const engine::OpenType& type, const config::Config& config,
                        std::vector<management::HealthIssue>& issues) {
   const auto add_counted = [&](management::HealthIssue issue) {
@@ -124,6 +141,7 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
   };
   add_counted({.code = "parked_entities", .count = type.sum(&engine::TypeCounters::parked)});
   add_waiting_entities(type, issues);
+  add_failed_batches(type, issues);
   if (type.sum(&engine::TypeCounters::state_outside_events) > 0) {
     issues.push_back({.code = "state_outside_events",
                       .message = fmt::format(

@@ -6,6 +6,14 @@
 
 namespace shoal::engine {
 
+namespace {
+
+// The pause grows with the batch, so that a few failing entities hardly delay the retries of others.
+constexpr std::size_t retry_pause_per_entity_ms = 10;
+constexpr std::size_t retry_pause_ms_max = 1'000;
+
+}  // namespace
+
 BatchQueue::Group& BatchQueue::add(const BatchKind& kind, const EntityRef& entity, std::int64_t now_ns) {
   auto group = std::ranges::find(groups_, kind, &Group::kind);
   if (group == groups_.end()) group = groups_.insert(group, {kind});
@@ -15,6 +23,7 @@ BatchQueue::Group& BatchQueue::add(const BatchKind& kind, const EntityRef& entit
 
 BatchQueue::Group* BatchQueue::find_due(std::int64_t now_ns, const IsFull& is_full) {
   const auto due = std::ranges::find_if(groups_, [&](const Group& group) {
+    if (now_ns < earliest_ns(group)) return false;
     return group.is_urgent || group.members.front().due_ns <= now_ns || is_full(group);
   });
   if (due == groups_.end()) return nullptr;
@@ -29,8 +38,13 @@ void BatchQueue::drop_empty() {
 std::optional<std::int64_t> BatchQueue::next_due_ns() const {
   std::optional<std::int64_t> first;
   for (const Group& group : groups_)
-    first = std::min(first.value_or(INT64_MAX), group.members.front().due_ns);
+    first = std::min(first.value_or(INT64_MAX), std::max(group.members.front().due_ns, earliest_ns(group)));
   return first;
+}
+
+void BatchQueue::pause_retries(std::size_t entity_count, std::int64_t now_ns) {
+  const std::size_t pause_ms = std::min(entity_count * retry_pause_per_entity_ms, retry_pause_ms_max);
+  retries_from_ns_ = std::max(retries_from_ns_, now_ns + static_cast<std::int64_t>(pause_ms) * ns_per_ms);
 }
 
 void BatchQueue::forget(ShardId shard) {

@@ -26,6 +26,7 @@ struct BatchKind {
   modules::MessageNumber message{};
   std::uint32_t size_max = 1;
   std::uint32_t wait_ms = 0;
+  bool is_retry = false;  // their entities have had a Retry
 };
 
 class BatchQueue {
@@ -53,8 +54,16 @@ class BatchQueue {
   std::optional<std::int64_t> next_due_ns() const;
   void forget(ShardId shard);
 
+  // Called when a batch with this many entities has returned Retry. Delays all batches of retried inputs.
+  void pause_retries(std::size_t entity_count, std::int64_t now_ns);
+  // Called when a batch has ended in another way.
+  void resume_retries() { retries_from_ns_ = 0; }
+
  private:
+  std::int64_t earliest_ns(const Group& group) const { return group.kind.is_retry ? retries_from_ns_ : 0; }
+
   std::list<Group> groups_;
+  std::int64_t retries_from_ns_ = 0;
 };
 
 }  // namespace shoal::engine

@@ -20,18 +20,42 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
+#include "host/engine/counters/shown_text.hpp"
 #include "host/engine/counters/turn_watch.hpp"
 #include "host/engine/entities/blocking/blocking_turn.hpp"
 
 namespace shoal::engine {
+
+// Counts the batches that have failed, and whose inputs have run alone. A series of failures ends after a
+// minute without one. One lane writes the object, and any thread may read it.
+class FailedBatches {
+ public:
+  void add(std::string error, std::int64_t now_ns) {
+    error_.show(std::move(error));
+    count_ = count(now_ns) + 1;
+    ends_ns_ = now_ns + series_gap_ns;
+  }
+  // The length of the current series.
+  std::uint64_t count(std::int64_t now_ns) const { return now_ns < ends_ns_ ? count_.load() : 0; }
+  std::string last_error() const { return error_.text(); }
+
+ private:
+  static constexpr std::int64_t series_gap_ns = 60'000'000'000;
+
+  std::atomic<std::uint64_t> count_{0};
+  std::atomic<std::int64_t> ends_ns_{0};
+  ShownText error_;
+};
 
 // Counts one lane's work that waits for a pool thread. Only that lane writes the counters.
 struct alignas(64) BlockingCounters {
   std::atomic<std::uint64_t> waiting{0};  // Kafka records and messages queued at their entities
   std::atomic<std::uint64_t> waiting_bytes{0};
   std::atomic<std::uint64_t> turns{0};  // the number of completed turns
+  FailedBatches failed_batches;
 };
 
 class BlockingPool {

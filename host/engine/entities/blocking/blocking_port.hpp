@@ -60,6 +60,7 @@ class BlockingPort {
   void recycle(std::unique_ptr<BlockingTurn> item);
 
   BatchQueue& batches() { return batches_; }
+  FailedBatches& failed_batches() { return counters().failed_batches; }
   // The number of Kafka records and messages in all mailboxes.
   std::size_t waiting() const { return waiting_; }
 

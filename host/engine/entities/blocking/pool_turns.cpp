@@ -316,9 +316,10 @@ std::optional<BatchKind> PoolTurns::next_batch(const Turn& turn, const EntityRef
   const modules::MessageType* known = type.find_message(*message);
   const auto limits = known == nullptr ? shoal_batch_limits{} : type.behaviour.batch_limits(known->index);
   if (limits.size_max == 0) return std::nullopt;
+  const bool is_retry = attachment->retries > 0;
   if (input.runs_alone() || context_.guard().splits_batches(turn.abi()->now_ns / ns_per_ms))
-    return BatchKind{entity->side(), *message};
-  return BatchKind{entity->side(), *message, limits.size_max, limits.wait_ms};
+    return BatchKind{entity->side(), *message, 1, 0, is_retry};
+  return BatchKind{entity->side(), *message, limits.size_max, limits.wait_ms, is_retry};
 }
 
 bool PoolTurns::is_batch_complete(const EntityRef& ready, const BatchKind& kind) const {

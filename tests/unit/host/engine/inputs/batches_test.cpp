@@ -191,6 +191,40 @@ TEST_F(Batches, AnOutageHoldsTheInputAndMakesNoDeadLetters) {
   EXPECT_EQ(shard().retrying().count, 0U);
 }
 
+TEST_F(Batches, ManyKeysRetryInAFewBatchesASecondUntilOneSucceeds) {
+  TypePolicy policy;
+  policy.failure.backoff_min_ms = policy.failure.backoff_max_ms = 100;
+  open({100, 0}, 1, policy);
+  set_down(true);
+  for (int key = 0; key < 1'000; ++key) tell(std::to_string(key) + "0", "old");
+  run_all();
+  database_.calls.clear();
+  for (int step = 0; step < 500; ++step) {
+    pass_ms(10);
+    run_all();
+  }
+  EXPECT_THAT(database_.calls.size(), testing::AllOf(testing::Ge(4U), testing::Le(12U)));
+  // A first attempt neither waits for the pause nor joins the retries, and its success ends the pause.
+  database_.calls.clear();
+  set_down(false);
+  tell("new0", "new");
+  run_all();
+  EXPECT_EQ(database_.calls.at(0), "new");
+  pass_ms(100);
+  run_all();
+  EXPECT_EQ(database_.rows.size(), 1'001U);
+}
+
+TEST_F(Batches, FailedBatchesAreCountedUntilAMinutePassesWithoutOne) {
+  open({2, 0});
+  feed({"1", "bad", "2", "bad", "3", "4"});
+  run_all();
+  const FailedBatches& failed = pool_->counters(LaneIndex{0}).failed_batches;
+  EXPECT_EQ(failed.count(now_ns_), 2U);
+  EXPECT_EQ(failed.last_error(), "a bad row");
+  EXPECT_EQ(failed.count(now_ns_ + 60'000 * ns_per_ms), 0U);
+}
+
 TEST_F(Batches, ADrainingLaneLeavesRecordsAndAnswersAsksWithoutWaiting) {
   open({9, 1'000});
   feed({"1", "2"});
