@@ -7,6 +7,7 @@
 // labels are public and stable.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -140,7 +141,7 @@ struct ModuleMetric {
 struct PublishedMetrics {
   std::string module;
   std::uint64_t generation = 0;
-  std::shared_ptr<const std::string> json;
+  std::function<std::string()> json;  // builds the document, which only the page of metrics needs
 };
 
 struct IssueCount {

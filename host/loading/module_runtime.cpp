@@ -487,10 +487,9 @@ std::vector<management::PublishedMetrics> ModuleRuntime::published_metrics() con
   std::vector<management::PublishedMetrics> all;
   const std::lock_guard lock(mutex_);
   for (const auto& generation : measured_) {
-    all.push_back({generation->id(), generation->number().value,
-                   std::make_shared<const std::string>(generation->metric_families())});
+    all.push_back({generation->id(), generation->number().value, generation->metric_families()});
     if (auto json = generation->published_metrics())
-      all.push_back({generation->id(), generation->number().value, std::move(json)});
+      all.push_back({generation->id(), generation->number().value, [json] { return *json; }});
   }
   return all;
 }

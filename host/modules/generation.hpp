@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -106,7 +107,7 @@ class Generation {
   const Readiness& readiness() const { return host_->readiness(); }
   std::vector<MetricValue> metrics() const { return host_->metrics(); }
   std::shared_ptr<const std::string> published_metrics() const { return host_->published_metrics(); }
-  std::string metric_families() const { return host_->metric_families(); }
+  std::function<std::string()> metric_families() const { return host_->metric_families(); }
   std::vector<std::string> overflowed_metrics() const { return host_->overflowed_metrics(); }
   const std::shared_ptr<Library>& library() const { return mapping_.library; }
   const Mapping& mapping() const { return mapping_; }

@@ -57,6 +57,20 @@ void add_samples(const MetricTable::Definition& metric, const MetricTable::Readi
   add("_count", labels, reading.values.back());
 }
 
+std::string families_of(const MetricTable& table) {
+  static constexpr std::array kinds{"counter", "gauge", "histogram"};
+  nlohmann::json families = nlohmann::json::array();
+  for (std::uint32_t number = 0; number < table.count(); ++number) {
+    const MetricTable::Definition& metric = table.definition(number);
+    if (metric.is_plain()) continue;
+    nlohmann::json samples = nlohmann::json::array();
+    for (const MetricTable::Reading& reading : table.read(number)) add_samples(metric, reading, samples);
+    families.push_back(nlohmann::json::array(
+        {metric.name, kinds.at(metric.kind - SHOAL_METRIC_COUNTER), metric.help, std::move(samples)}));
+  }
+  return families.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
 }  // namespace
 
 HostTable::HostTable(std::string module, std::string host_version, LogFunction log,
@@ -66,7 +80,7 @@ HostTable::HostTable(std::string module, std::string host_version, LogFunction l
       log_(std::move(log)),
       data_directory_(std::move(data_directory)),
       cache_directory_(std::move(cache_directory)),
-      metrics_(std::make_unique<MetricTable>()) {
+      metrics_(std::make_shared<MetricTable>()) {
   abi_.size = sizeof(shoal_host);
   abi_.abi = SHOAL_ABI;
   abi_.state = this;
@@ -80,8 +94,6 @@ HostTable::HostTable(std::string module, std::string host_version, LogFunction l
   abi_.publish_metrics = &abi_publish_metrics;
   MetricTable::bind<&metrics_of>(abi_);
 }
-
-HostTable::~HostTable() = default;
 
 MetricTable& HostTable::metrics_of(void* state) { return *static_cast<HostTable*>(state)->metrics_; }
 
@@ -138,18 +150,8 @@ std::vector<MetricValue> HostTable::metrics() const {
   return values;
 }
 
-std::string HostTable::metric_families() const {
-  static constexpr std::array kinds{"counter", "gauge", "histogram"};
-  nlohmann::json families = nlohmann::json::array();
-  for (std::uint32_t number = 0; number < metrics_->count(); ++number) {
-    const MetricTable::Definition& metric = metrics_->definition(number);
-    if (metric.is_plain()) continue;
-    nlohmann::json samples = nlohmann::json::array();
-    for (const MetricTable::Reading& reading : metrics_->read(number)) add_samples(metric, reading, samples);
-    families.push_back(nlohmann::json::array(
-        {metric.name, kinds.at(metric.kind - SHOAL_METRIC_COUNTER), metric.help, std::move(samples)}));
-  }
-  return families.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+std::function<std::string()> HostTable::metric_families() const {
+  return [table = metrics_] { return families_of(*table); };
 }
 
 std::vector<std::string> HostTable::overflowed_metrics() const {

@@ -39,7 +39,6 @@ class HostTable {
   // `module` names the module in the log. `data_directory` is empty unless the module is a bundle.
   HostTable(std::string module, std::string host_version, LogFunction log, std::string data_directory = "",
             std::string cache_directory = "");
-  ~HostTable();
   HostTable(const HostTable&) = delete;
   HostTable& operator=(const HostTable&) = delete;
 
@@ -47,8 +46,9 @@ class HostTable {
   const shoal_host* abi() const { return &abi_; }
   // The counters and gauges without labels.
   std::vector<MetricValue> metrics() const;
-  // The other registered metrics, in the format of `publish_metrics`.
-  std::string metric_families() const;
+  // Returns a function that reads the other registered metrics, in the format of `publish_metrics`. It may
+  // outlive this object.
+  std::function<std::string()> metric_families() const;
   // The names of the metrics that have had more label values than they can keep.
   std::vector<std::string> overflowed_metrics() const;
   // The last argument of `publish_metrics`, which has not been validated, or null.
@@ -73,7 +73,7 @@ class HostTable {
   LogFunction log_;
   std::string data_directory_;
   std::string cache_directory_;
-  std::unique_ptr<shoal::detail::MetricTable> metrics_;
+  std::shared_ptr<shoal::detail::MetricTable> metrics_;
   mutable std::mutex published_mutex_;
   std::shared_ptr<const std::string> published_;
   Readiness readiness_;

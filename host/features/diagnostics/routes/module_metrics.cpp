@@ -57,7 +57,7 @@ void add_published(Families& families, const PublishedMetrics& published) {
   using Samples = std::vector<std::tuple<std::string, Labels, std::string>>;
   std::vector<std::tuple<std::string, std::string, std::string, Samples>> document;
   try {
-    nlohmann::json::parse(*published.json).get_to(document);
+    nlohmann::json::parse(published.json()).get_to(document);
   } catch (const nlohmann::json::exception&) {
     return;
   }

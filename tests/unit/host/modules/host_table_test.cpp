@@ -168,13 +168,14 @@ TEST_F(HostTableTest, RefusesBadMetrics) {
 
 TEST_F(HostTableTest, PublishesHistogramsAndLabels) {
   const shoal::Host host(&host_);
+  const auto families = table_.metric_families();  // reads nothing until it is called
   const auto waits = host.histogram("waits", "Waits.", {0.5, 2}, {"queue"});
   for (const double value : {0.5, 1.0, 7.0, std::nan(""), HUGE_VAL}) waits.with("a\"").observe(value);
   const auto depth = host.gauge("depth", "Depth.", {"x", "y"});
   depth.with("", std::string("\xff\xfez")).set(-3);
   depth.with(std::string(200, 'v'), "é").set(4);
   host.counter("plain", "Plain.").add();
-  EXPECT_EQ(table_.metric_families(),
+  EXPECT_EQ(families(),
             R"([["waits","histogram","Waits.",[["_bucket",{"le":"0.5","queue":"a\""},"1"],)"
             R"(["_bucket",{"le":"2","queue":"a\""},"2"],["_bucket",{"le":"+Inf","queue":"a\""},"3"],)"
             R"(["_sum",{"queue":"a\""},"8.5"],["_count",{"queue":"a\""},"3"]]],)"
@@ -195,11 +196,11 @@ TEST_F(HostTableTest, ThreadsThatExceedTheSeriesOfAMetricLoseNoUpdate) {
         calls.with(std::to_string(id)).add();
         sizes.with(std::to_string(id)).observe(2);
       }
-      table_.metric_families();
+      table_.metric_families()();
     });
   }
   threads.clear();
-  const std::string families = table_.metric_families();
+  const std::string families = table_.metric_families()();
   for (const char* sample : {R"(["",{"id":"1999"},"4"])", R"(["",{"overflow":"true"},"400"])",
                              R"(["_sum",{"id":"499"},"8"])", R"(["_sum",{"overflow":"true"},"12800"])"})
     EXPECT_NE(families.find(sample), std::string::npos) << sample;

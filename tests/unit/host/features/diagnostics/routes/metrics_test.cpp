@@ -193,7 +193,7 @@ TEST(Metrics, MessageDeadLettersHaveTheirReasonAlsoWhereThereWereNone) {
 }
 
 TEST(Metrics, PublishedMetricsCannotBreakThePage) {
-  const auto json = [](const char* text) { return std::make_shared<const std::string>(text); };
+  const auto json = [](const char* text) { return [text] { return std::string(text); }; };
   Status status;
   status.module_metrics = {{"native", 3, "seen_total", "Orders.", true, 7}};
   const auto shop = json(R"([
