@@ -61,8 +61,11 @@ deployment::Signature signature_of(const modules::Registry::Begun& begun) {
   }
   const auto shapes = modules::read_stored_shapes(signature.stored_shapes).value_or(modules::StoredShapes{});
   for (const modules::StoredShapes::Value& value : shapes.values) {
-    if (value.role == "named-only" && signature.types.contains(value.type))
-      signature.types[value.type].handlers.erase(value.name);
+    if (!signature.types.contains(value.type)) continue;
+    std::set<std::string>& handlers = signature.types[value.type].handlers;
+    if (value.role == "named-only") handlers.erase(value.name);
+    // These stay out of the stored shapes, for which a host of 0.3.0 would refuse the same bundle.
+    if (value.role == "awaits") handlers.insert(fmt::format("@shoal.on_reply(name=\"{}\")", value.name));
   }
   return signature;
 }

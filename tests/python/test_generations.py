@@ -151,6 +151,9 @@ class Script(_Scripted, older=[STATE]):"""
             "ctx.remind(self.reminded, every=timedelta(seconds=0.2), data='')"
         )
         load = "module", "load", bundle(SOURCE.replace("def re", "def renamed_re")), "--allow", "failures"
+        refusal = self.shoal(*load, "--allow", "stored-data", code=1)
+        self.assertIn('type script lacks @shoal.on_reply(name="replied")', refusal)
+        load += "--allow", "dead-letters"
         self.assertIn("lacks the on_reminder method", self.shoal(*load, code=1))
         self.shoal(*load, "--allow", "stored-data")
         self.value("sys.gate.set()", "other")

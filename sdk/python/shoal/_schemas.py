@@ -83,7 +83,10 @@ def stored_shapes(types: list[EntityType]) -> bytes:
     table.requires_optional_fields = True
     for one in types:
         for (role, _), method in one.continuations.items():
-            if role == "on_reminder":
+            if role == "on_reply":
+                entry = dict(type=one.name, role="awaits", name=method.name, codec="json")
+                values.append(entry | {"version": 1, "value": table.add({"kind": "any"}), "writes": True})
+            else:
                 value = (
                     table.index(method.optional.converter.info)
                     if method.optional
