@@ -64,12 +64,11 @@ class EventLoop:
         with contextlib.suppress(OSError, RuntimeError):  # the loop has ended
             if self._clock is not None:
                 used_s, probed_s = time.clock_gettime(self._clock), self._probed_s
-                if probed_s is None:
+                if probed_s is None or used_s - probed_s >= limit_s:
+                    # An interrupt gets a new probe too, because it may hit the previous one.
                     self._probed_s = used_s
                     self._loop.call_soon_threadsafe(setattr, self, "_probed_s", None)
-                elif used_s - probed_s >= limit_s:
-                    self._probed_s = used_s
-                    return self._thread.ident
+                    return None if probed_s is None else self._thread.ident
         return None
 
     def close(self, timeout_s: float) -> bool:

@@ -2,6 +2,7 @@
 Method: small classes that record their batches."""
 
 import asyncio
+import contextlib
 import json
 from datetime import timedelta
 
@@ -10,6 +11,7 @@ import pytest
 
 import shoal
 from shoal._entity_type import EntityType
+from shoal._event_loop import EventLoop
 from shoal._schemas import message_schemas
 
 BATCHES = []
@@ -147,6 +149,16 @@ def test_async_methods_of_all_kits_share_a_loop(kit_of):
     for _ in range(2):
         asyncio.run(inside_a_loop())
     assert len(loops) == 1
+
+
+def test_a_lost_probe_interrupts_a_responsive_loop_only_once():
+    loop = EventLoop(contextlib.nullcontext)
+    loop.result_of(asyncio.sleep(0))
+    loop._probed_s = 0
+    assert loop.stuck_thread(0) is not None
+    loop.result_of(asyncio.sleep(0))
+    assert loop.stuck_thread(0) is None
+    assert loop.close(60)
 
 
 @pytest.mark.parametrize("last", [shoal.Retry, KeyError])
