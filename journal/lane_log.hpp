@@ -203,6 +203,11 @@ class LaneLog {
   // start of its last committed checkpoint, in any owner's files. Returns 0 if each shard has its own log.
   // Requires: the shard is claimed, and neither failed nor closed.
   virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
+  // Returns false while the deletion of the records before the shard's last committed checkpoint is pending,
+  // and fails while it is refused. The log keeps trying. Requires: as for `retained_bytes`.
+  virtual Result<bool> has_deleted(LogShard) const { return true; }
+  // Forbids the log to keep the records before the shard's next checkpoint. Requires: likewise.
+  virtual void require_deletion(LogShard) {}
   // The log's usage of the host's disk, which is zero if the log is stored elsewhere.
   virtual LogSpace space() const { return {}; }
   // Returns a number that grows while claims read long logs, which yields no result until the end.

@@ -28,8 +28,7 @@ constexpr std::size_t fetched_at_once = 64;
 constexpr int deletions_at_once = 16;
 constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
-constexpr std::chrono::seconds deletion_backoff_min{2};
-constexpr std::chrono::seconds deletion_backoff_max{3'600};
+constexpr std::chrono::seconds deletion_retry_interval{15};
 constexpr const char* bookmark_header = "bookmark";
 
 // The tag is passed to librdkafka with the message, and is returned with the delivery report.
@@ -91,6 +90,7 @@ struct KafkaClient::State {
   void request_deletions();
   void retry_deletions();
   bool serve_answers();
+  std::string why_undeleted(KafkaPlace place) const;
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
   std::pair<Offset, Offset> bounds_of(const Place& place) const;
   bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
@@ -124,9 +124,8 @@ struct KafkaClient::State {
   KafkaQueueHandle consumer_errors;
   KafkaQueueHandle answers;  // to deletions
   std::deque<KafkaPlace> to_delete;
-  std::vector<KafkaPlace> deleting;  // in the request that is in flight
-  std::set<KafkaPlace> undeleted;    // their last request has failed
-  std::chrono::seconds deletion_backoff = deletion_backoff_min;
+  std::vector<KafkaPlace> deleting;                     // in the request that is in flight
+  std::map<KafkaPlace, rd_kafka_resp_err_t> undeleted;  // their last request has failed
   std::chrono::steady_clock::time_point deletions_retried_at;
   std::map<std::pair<std::string, ShardId>, KafkaPlace> known;
   std::vector<Place> places;
@@ -291,11 +290,9 @@ void KafkaClient::State::queue_deletion(KafkaPlace place) {
 // A quiet shard writes no further checkpoint, so its erased entities would stay in the topic.
 void KafkaClient::State::retry_deletions() {
   const auto now = std::chrono::steady_clock::now();
-  if (undeleted.empty()) deletion_backoff = deletion_backoff_min;
-  if (undeleted.empty() || now < deletions_retried_at + deletion_backoff) return;
+  if (undeleted.empty() || now < deletions_retried_at + deletion_retry_interval) return;
   deletions_retried_at = now;
-  deletion_backoff = std::min(2 * deletion_backoff, deletion_backoff_max);
-  for (const KafkaPlace place : undeleted) queue_deletion(place);
+  for (const auto& [place, code] : undeleted) queue_deletion(place);
   request_deletions();
 }
 
@@ -319,32 +316,36 @@ bool KafkaClient::State::serve_answers() {
   const KafkaEventHandle event(rd_kafka_queue_poll(answers.get(), 0));
   if (!event) return false;
   const std::vector<KafkaPlace> answered = std::exchange(deleting, {});
-  undeleted.insert(answered.begin(), answered.end());
   request_deletions();
-  if (rd_kafka_event_error(event.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    warn(fmt::format("the journal could not delete the records before a checkpoint, and will retry: {}",
-                     rd_kafka_event_error_string(event.get())));
-    return true;
-  }
-  const rd_kafka_DeleteRecords_result_t* result = rd_kafka_event_DeleteRecords_result(event.get());
-  if (result == nullptr) return true;
-  const rd_kafka_topic_partition_list_t* list = rd_kafka_DeleteRecords_result_offsets(result);
-  for (int i = 0; i < list->cnt; ++i) {
-    const rd_kafka_topic_partition_t& one = list->elems[i];
+  const rd_kafka_resp_err_t of_request = rd_kafka_event_error(event.get());
+  const rd_kafka_topic_partition_list_t* list =
+      of_request != RD_KAFKA_RESP_ERR_NO_ERROR
+          ? nullptr
+          : rd_kafka_DeleteRecords_result_offsets(rd_kafka_event_DeleteRecords_result(event.get()));
+  for (const KafkaPlace place : answered) {
+    const Place& at = places[place.value];
+    const rd_kafka_topic_partition_t* one =
+        list == nullptr ? nullptr : rd_kafka_topic_partition_list_find(list, at.topic.c_str(), at.partition);
+    const rd_kafka_resp_err_t code = one == nullptr ? of_request : one->err;
     // An offset is out of range if another owner has already deleted more.
-    if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
-      for (const KafkaPlace place : answered) {
-        if (places[place.value].topic == one.topic && places[place.value].partition == one.partition)
-          undeleted.erase(place);
-      }
-      continue;
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
+      undeleted.erase(place);
+    } else if (undeleted.insert_or_assign(place, code).second) {
+      warn(why_undeleted(place));
     }
-    warn(
-        fmt::format("topic {} partition {}: the journal could not delete the records before a checkpoint, "
-                    "so the log grows until a retry succeeds: {}",
-                    one.topic, one.partition, rd_kafka_err2str(one.err) + missing_acl(one.err, "Delete")));
   }
   return true;
+}
+
+std::string KafkaClient::State::why_undeleted(KafkaPlace place) const {
+  const rd_kafka_resp_err_t code = undeleted.at(place);
+  return fmt::format("{}: the journal could not delete the records before a checkpoint, and keeps trying: {}",
+                     named(places[place.value]), rd_kafka_err2str(code) + missing_acl(code, "Delete"));
+}
+
+Result<bool> KafkaClient::has_deleted(KafkaPlace place) const {
+  if (state_->undeleted.contains(place)) return error(ErrorCode::failed, state_->why_undeleted(place));
+  return !state_->places[place.value].awaits_deletion && std::ranges::count(state_->deleting, place) == 0;
 }
 
 // --- Reading --------------------------------------------------------------------------------------

@@ -37,6 +37,7 @@ class KafkaClient final : public KafkaTopics {
   Offset end_of(KafkaPlace place) const override;
   std::string_view fetched_bookmark() const override;
   void delete_before(KafkaPlace place, Offset offset) override;
+  Result<bool> has_deleted(KafkaPlace place) const override;
   bool poll(KafkaEvents& events) override;
 
  private:

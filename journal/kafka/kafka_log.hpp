@@ -41,6 +41,8 @@ class KafkaLog final : public LaneLog, private ShardCommits, private KafkaEvents
   bool has_capacity() const override;
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
   std::uint64_t retained_bytes(LogShard) const override { return 0; }
+  Result<bool> has_deleted(LogShard shard) const override { return shards_.at(shard).shard->has_deleted(); }
+  void require_deletion(LogShard shard) override { shard_of(shard).require_deletion(); }
   std::uint64_t scan_progress() const override { return fetched_count_; }
   LogFollower* follower() override { return &follower_; }
   void close(LogShard shard) override;

@@ -198,9 +198,9 @@ Sequence KafkaShard::append(const RecordBody& body) {
   next_ = Sequence(next_.value + 1);
   if (phase_ != Phase::owned) return sequence;
   const std::size_t bytes = encoded_bytes(body);
-  if (filling_count_ > 0 && filling_.size() + bytes > kafka_head_bytes + shared_.options.record_bytes_max) {
-    finish_message();
-  }
+  const bool is_full = filling_.size() + bytes > kafka_head_bytes + shared_.options.record_bytes_max;
+  // Kafka deletes whole messages, and the records before a checkpoint may be those of an erased entity.
+  if (filling_count_ > 0 && (is_full || std::holds_alternative<CheckpointBegin>(body))) finish_message();
   if (filling_count_ == 0 && filling_.capacity() < kafka_head_bytes && !shared_.spare.empty()) {
     filling_ = std::move(shared_.spare.back());
     shared_.spare.pop_back();
@@ -497,6 +497,11 @@ void KafkaShard::delete_what_may_go() {
   if (is_held) return;
   if (deletable_->before.value > 0) shared_.topics.delete_before(place_, deletable_->before);
   deletable_.reset();
+}
+
+Result<bool> KafkaShard::has_deleted() const {
+  SHOAL_TRY(is_deleted, shared_.topics.has_deleted(place_));
+  return is_deleted && !deletable_;
 }
 
 // --- Fetching -------------------------------------------------------------------------------------

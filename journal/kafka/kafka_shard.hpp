@@ -121,6 +121,8 @@ class KafkaShard {
   void read(const ReadFrom& from);
   std::string bookmark() const { return chain_.bookmark(); }
   bool has_appended() const { return next_.value != submitted_.value + 1; }
+  Result<bool> has_deleted() const;
+  void require_deletion() { skips_deletion_ = false; }
 
   // Tells the shard the end offset that was observed for its partition. This lets an idle owner notice
   // messages from others, and fetch them to learn whether a newer claim has fenced it.

@@ -16,6 +16,7 @@
 
 #include "journal/ids.hpp"
 #include "shoal/base/ids.hpp"
+#include "shoal/base/result.hpp"
 
 namespace shoal::journal {
 
@@ -91,9 +92,10 @@ class KafkaTopics {
   virtual Offset end_of(KafkaPlace place) const = 0;
   // Returns the bookmark beside the message that `fetched` is delivering. Valid only during that call.
   virtual std::string_view fetched_bookmark() const = 0;
-  // Asynchronously deletes the messages before the offset. A failure is logged, and the next call then
-  // deletes those messages too.
+  // Asynchronously deletes the messages before the offset. A failure is logged and retried.
   virtual void delete_before(KafkaPlace place, Offset offset) = 0;
+  // Returns false while a deletion is pending, or the error of its last attempt.
+  virtual Result<bool> has_deleted(KafkaPlace) const { return true; }
 
   // Delivers all pending events. Returns false if there were none.
   virtual bool poll(KafkaEvents& events) = 0;

@@ -140,11 +140,15 @@ class TypeJobs(HostCase):
         acl = ("--force", "--topic", "erasing.register", "--allow-principal", "User:ANONYMOUS")
         rights = ("--operation=Read", "--operation=Write", "--operation=DescribeConfigs")
         java_group.administer("AclCommand", self.bootstrap, "--add", *acl, *rights)
-        self.assertEqual("purged\n", self.succeed(host, "type", "purge", "register"))
-        host.says("could not delete the records")
+        code, out, err = host.shoal("type", "purge", "register", seconds=180)
+        self.assertEqual((1, ""), (code, out))
+        self.assertIn("--operation Delete", err)
+        host.wait(lambda: "journal_undeleted" in host.shoal("why")[1], "it is reported", every=0.2)
         self.assertTrue(is_in_journal("register", b"forgotten"))
         java_group.administer("AclCommand", self.bootstrap, "--add", *acl, "--operation=Delete")
-        host.wait(lambda: not is_in_journal("register", b"forgotten"), "the records are deleted", every=0.5)
+        host.wait(lambda: "journal_undeleted" not in host.shoal("why")[1], "it is retried", every=0.5)
+        self.assertFalse(is_in_journal("register", b"forgotten"))
+        self.assertEqual("purged\n", self.succeed(host, "type", "purge", "register"))
         self.assertTrue(is_in_journal("register", b"retained") and is_in_journal("account", b"retained"))
 
 

@@ -31,10 +31,15 @@ Result<void> advance_publishing(engine::Lane& lane, const engine::Shard& shard, 
   return success();
 }
 
-Result<void> advance_purge(engine::Lane&, const engine::Shard& shard, const ShardJob&,
+Result<void> advance_purge(engine::Lane& lane, const engine::Shard& shard, const ShardJob&,
                            ShardJobProgress& progress) {
-  progress.is_done = engine::ErasureDeadlines::purge(shard, journal::Sequence{progress.began});
-  if (!progress.is_done) progress.obstacle = engine::ErasureDeadlines::obstacle(shard);
+  if (!engine::ErasureDeadlines::purge(shard, journal::Sequence{progress.began})) {
+    progress.obstacle = engine::ErasureDeadlines::obstacle(shard);
+  } else if (const auto deleted = lane.core().ctx.log->has_deleted(shard.journal()->log_shard())) {
+    progress.is_done = deleted.value();
+  } else {
+    progress.obstacle = deleted.error().message;
+  }
   return success();
 }
 
@@ -114,11 +119,13 @@ class JobMonitor {
         issue.shards = {shard.id().value};
         issues.push_back(std::move(issue));
       };
-      if (!shard.is_open()) continue;
+      if (!shard.is_open() || shard.is_closing()) continue;
       if (publishing.is_pending(shard))
         add({.code = "publish_incomplete", .cause = publishing.obstacle(shard)});
       if (deadlines.is_overdue(shard))
         add({.code = "erasure_overdue", .cause = engine::ErasureDeadlines::obstacle(shard)});
+      if (const auto deleted = lane.core().ctx.log->has_deleted(log); !deleted)
+        add({.code = "journal_undeleted", .cause = deleted.error().message});
     }
     return issues;
   }

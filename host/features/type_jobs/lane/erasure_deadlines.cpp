@@ -56,12 +56,14 @@ void ErasureDeadlines::tick() {
   const std::int64_t now_ms = unix_ms();
   for (const LaneType& type : ctx_.shards.types()) {
     const auto limit = type.plan.policy.erase_within;
-    if (!limit || type.plan.policy.durability == Durability::none) continue;
+    if (type.plan.policy.durability == Durability::none) continue;
     type.for_each_awake([&](const Shard& shard) {
       if (!shard.is_open() || shard.is_closing()) return;
       ShardJournal& journal = *shard.journal();
-      follow_remains(journal, now_ms);
       const std::int64_t erased_ms = journal.log().erased_ms();
+      if (erased_ms > 0) ctx_.log->require_deletion(journal.log_shard());
+      if (!limit) return;
+      follow_remains(journal, now_ms);
       if (erased_ms > 0 && std::abs(now_ms - erased_ms) >= limit->count() / 2) journal.checkpoint().request();
     });
   }

@@ -120,6 +120,17 @@ TEST_F(KafkaLogTest, WhoTakesAShardFromAClusterDeletesFromItsSecondCheckpointOn)
   EXPECT_GT(kafka_.low(0), 0);
 }
 
+TEST_F(KafkaLogTest, ARequiredDeletionLeavesNoRecordBeforeTheCheckpoint) {
+  one_.claim(Decision{5, 1});
+  two_.claim();
+  two_.log->require_deletion(two_.shard);
+  two_.append(100);  // in the same commit
+  two_.checkpoint();
+  two_.settle();
+  EXPECT_EQ(kafka_.low(0), kafka_.end(0) - 1);
+  EXPECT_EQ(kafka_.at(0, kafka_.low(0)).find(std::string(100, 'x')), std::string::npos);
+}
+
 TEST_F(KafkaLogTest, AZombiesRecordsAtTheEndCostTheOwnerNothing) {
   one_.claim();
   two_.claim(Decision{5, 1});
@@ -294,11 +305,13 @@ TEST_F(KafkaLogTest, ACheckpointThatIsCommittedDeletesOnceNoReadNeedsWhatIsBelow
   one_.settle();
   EXPECT_EQ(one_.through, Sequence(8));
   EXPECT_EQ(kafka_.low(0), 0) << "a read needs it";
+  EXPECT_FALSE(one_.log->has_deleted(one_.shard).value());
   one_.gives_back = true;
   for (const ReadChunk& chunk : one_.retained) one_.log->give_back(chunk);
   one_.settle();
   EXPECT_THAT(one_.sequences, ElementsAre(1, 2, 3, 4, 5, 6));
   EXPECT_EQ(kafka_.low(0), 7);
+  EXPECT_TRUE(one_.log->has_deleted(one_.shard).value());
   two_.claim();
   ASSERT_EQ(two_.claims.size(), 1U);
   EXPECT_EQ(two_.claims.front().next, Sequence(9));
