@@ -10,6 +10,7 @@
 #include "host/api/json_codec.hpp"
 #include "host/api/listing.hpp"
 #include "host/api/percent.hpp"
+#include "host/api/types.hpp"
 #include "host/command/entity_pages.hpp"
 #include "host/command/long_task.hpp"
 #include "host/command/output/report.hpp"
@@ -94,6 +95,20 @@ Result<RecipientIds> list_recipients(Client client, const std::string& type, con
   return ids;
 }
 
+// A token that may only call cannot list the messages. The first tell checks the name in any case.
+Result<void> check_message_name(Client client, const management::TellRequest& message) {
+  client.idempotency_key.clear();
+  const auto type = client.call(endpoints::list_messages, {message.type});
+  if (!type && type.error().http_status == 404) return Error(type.error());
+  if (!type) return success();
+  std::string names;
+  for (const management::MessageInfo& known : type.value().value.messages) {
+    if (known.name == message.message) return success();
+    names += (names.empty() ? "; it has: " : ", ") + known.name;
+  }
+  return error(ErrorCode::failed, "type {} has no message '{}'{}", message.type, message.message, names);
+}
+
 Exit preview_recipients(const Client& client, const RecipientIds& ids) {
   std::string text = fmt::format("preview: {} entities", ids.size());
   for (std::size_t index = 0; index < std::min(ids.size(), previewed_ids_max); ++index)
@@ -116,6 +131,7 @@ class ManyTells {
     task_.set_resume_advice(advice);
     // The first tell goes alone, so that a wrong message or token is refused only once.
     if (!ids_.empty()) send(client_, ids_[next_++]);
+    if (is_refused_) return error(cause_.code, "nothing was sent: {}", cause_.message);
     std::list<std::future<void>> senders;
     while (senders.size() < std::min(concurrency, ids_.size()))
       senders.push_back(std::async(std::launch::async, [this] { send_rest(); }));
@@ -149,7 +165,7 @@ class ManyTells {
     management::TellRequest request = message_;
     request.id = id;
     const auto give_up_at = std::chrono::steady_clock::now() + LongTask::retry_period_default;
-    for (; !is_stopped_; task_.pause()) {
+    for (bool is_retry = false; !is_stopped_; is_retry = true, task_.pause()) {
       const auto reply = client.call(endpoints::tell_entity, request);
       const unsigned status = reply ? 200 : reply.error().http_status;
       if (status != 0) has_answered_ = true;
@@ -162,6 +178,7 @@ class ManyTells {
       const std::lock_guard lock(mutex_);
       if (status == 422 || status == 500) return note_failure(id, reply.error());
       if (task_.is_interrupted()) return stop(error(ErrorCode::failed, "interrupted"));
+      is_refused_ = next_ == 1 && !is_retry && !may_pass && status >= 400 && status < 500;
       if (!may_pass || std::chrono::steady_clock::now() >= give_up_at)
         return stop(error(reply.error().code, "entity {}: {}", management::percent_encode(id),
                           reply.error().message));
@@ -190,8 +207,9 @@ class ManyTells {
   std::atomic<std::size_t> told_{0};
   std::atomic<bool> has_answered_{false};
   std::atomic<bool> is_stopped_{false};
-  std::mutex mutex_;  // guards the output, `task_` apart from its `pause`, and the next two members
+  std::mutex mutex_;  // guards the output, `task_` apart from its `pause`, and the members below
   std::size_t failed_ = 0;
+  bool is_refused_ = false;  // the first tell has had no effect, and repeating it would not help
   Error cause_ =
       error(ErrorCode::failed, "some entities have rejected the message, or their turns have failed");
 };
@@ -200,6 +218,7 @@ class ManyTells {
 
 Exit tell_many(Client client, const management::TellRequest& message, const Recipients& recipients) {
   client.keeps_connection = true;
+  if (!recipients.is_confirmed) SHOAL_TRYV(check_message_name(client, message));
   SHOAL_TRY(ids, recipients.file.empty() ? list_recipients(client, message.type, recipients)
                                          : read_id_file(recipients.file));
   std::ranges::sort(ids);
