@@ -150,6 +150,26 @@ class Migration(unittest.TestCase):
                 with self.subTest(release=release.name, hosts=count):
                     self.migrate_with_a_crash(release, count)
 
+    def test_following_through_another_member_waits_for_the_raise(self):
+        a = self.enterContext(SampleHost())
+        b = self.enterContext(SampleHost(name="b", directory=str(a.folder / "journal")))
+        samples.unpack(samples.FOLDER / "0.3.0", "journal", a)
+        ports = free_ports(2)
+        for host, port in zip((a, b), ports, strict=True):
+            host.join(port, ports[0])
+            host.start_ready(SECONDS)
+
+        def polls():
+            return sorted(host.get("/v1/entities/register/0/states/next") for host in (a, b))
+
+        def is_refused_by_one():
+            (at_home, _), (elsewhere, text) = polls()
+            return (at_home, elsewhere) == (200, 422) and "shoal cluster raise-version 4" in text
+
+        a.wait(is_refused_by_one, "only the entity's home serves followers", SECONDS)
+        a.wait(lambda: a.shoal("cluster", "raise-version", "4")[0] == 0, "the raise", SECONDS, every=0.5)
+        a.wait(lambda: [code for code, _ in polls()] == [200, 200], "both members serve them", SECONDS)
+
 
 class Standalone(NextReleaseCase):
     def host(self):

@@ -23,6 +23,7 @@ constexpr std::chrono::seconds follow_call_timeout{15};  // longer than a lane w
 constexpr std::size_t changed_bytes_max = 128 * 1024;
 
 constexpr std::chrono::milliseconds follow_read_interval{25};  // between two reads of one entity
+constexpr std::chrono::milliseconds follow_gather_interval{10};
 constexpr std::chrono::milliseconds follow_check_interval{1'000};
 // Renews the lane's lease, and makes up for a lost notification.
 constexpr std::chrono::seconds follow_refresh_interval{15};
@@ -33,6 +34,7 @@ constexpr std::chrono::seconds follow_stream_timeout{60};
 // These leave half of MemberCalls::served_max to other calls.
 constexpr std::size_t follow_reads_per_home_max = 64;
 constexpr std::size_t follow_reads_served_max = 128;
+constexpr std::size_t follow_reads_served_per_type_max = 96;
 
 std::string follow_key(const management::EntityPath& entity) {
   return management::percent_encode(entity.type) + "/" + management::percent_encode(entity.id);
@@ -59,8 +61,10 @@ bool is_lasting_failure(const Error& cause) {
 
 }  // namespace
 
+// After an update, each stream waits again. Waking the thread for each of them would slow the others' writes.
 void Followers::await(const management::EntityPath& entity, Wait wait) {
-  post([this, entity, wait = std::move(wait)]() mutable {
+  const Urgency urgency = wait.is_first ? Urgency::now : Urgency::soon;
+  auto task = [this, entity, wait = std::move(wait)]() mutable {
     const std::string key = follow_key(entity);
     Followed& followed = followed_.try_emplace(key, Followed{entity}).first->second;
     const bool needs_read = wait.is_first || wait.etag != followed.etag;
@@ -68,7 +72,8 @@ void Followers::await(const management::EntityPath& entity, Wait wait) {
     if (wait.is_first) follower.first_read = reads_ + 1;
     follower.wait = std::move(wait);
     if (needs_read) mark_stale(key);
-  });
+  };
+  post(std::move(task), urgency);
 }
 
 void Followers::leave(const management::EntityPath& entity, const void* follower) {
@@ -79,13 +84,15 @@ void Followers::leave(const management::EntityPath& entity, const void* follower
     followed.followers.erase(follower);
     if (!followed.followers.empty()) return;
     due_.erase({followed.due, key});
-    homes_[followed.home].queued.erase(followed.read);
+    homes_[{followed.home, followed.entity.type}].queued.erase(followed.read);
     followed_.erase(found);
   });
 }
 
 void Followers::attach(OtherMembers& others) {
-  others.serve(follow_call, std::bind_front(&Followers::serve_read, this));
+  others.serve(follow_call, [this](const std::string& key, std::uint64_t member, const auto& respond) {
+    post([this, key, member, respond] { serve_read(key, member, respond); });
+  });
   others.serve(changed_call, [this](management::Nothing, const std::string& keys, const auto& respond) {
     post([this, keys, respond] {
       std::istringstream lines(keys);
@@ -100,12 +107,12 @@ void Followers::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Followers::post(std::function<void()> task) {
+void Followers::post(std::function<void()> task, Urgency urgency) {
   std::unique_lock lock(mutex_);
   tasks_.push_back(std::move(task));
-  const bool is_first = tasks_.size() == 1;
+  const bool wakes = urgency == Urgency::now || !looks_again_;
   lock.unlock();
-  if (is_first) alarm_.ring();
+  if (wakes) alarm_.ring();
 }
 
 void Followers::run() {
@@ -113,13 +120,15 @@ void Followers::run() {
   while (!alarm_.is_stopping()) {
     std::unique_lock lock(mutex_);
     const auto tasks = std::exchange(tasks_, {});
+    looks_again_ = !tasks.empty();
     lock.unlock();
     for (const auto& task : tasks) task();
     const Clock::time_point now = Clock::now();
     while (!due_.empty() && due_.begin()->first <= now) check(due_.extract(due_.begin()).value().second);
     start_reads();
     notify_members();
-    alarm_.wait_until(due_.empty() ? now + std::chrono::hours(1) : due_.begin()->first);
+    const Clock::time_point latest = now + (tasks.empty() ? std::chrono::hours(1) : follow_gather_interval);
+    alarm_.wait_until(due_.empty() ? latest : std::min(latest, due_.begin()->first));
   }
 }
 
@@ -150,11 +159,11 @@ void Followers::check(const std::string& key) {
   followed.read_at = now;
   followed.is_stale = false;
   if (!found) return finish(key, followed, found.error());
-  homes_[home].queued.emplace(followed.read, key);
+  homes_[{home, followed.entity.type}].queued.emplace(followed.read, key);
 }
 
 void Followers::start_reads() {
-  for (auto& [uid, home] : homes_) {
+  for (auto& [which, home] : homes_) {
     for (; !home.queued.empty() && home.running < follow_reads_per_home_max; ++home.running) {
       const std::string key = std::move(home.queued.extract(home.queued.begin()).mapped());
       start_read(key, followed_.at(key));
@@ -164,7 +173,8 @@ void Followers::start_reads() {
 }
 
 void Followers::start_read(const std::string& key, const Followed& followed) {
-  const auto done = [this, key, home = followed.home, read = followed.read](Result<std::string> state) {
+  const auto done = [this, key, home = std::pair(followed.home, followed.entity.type),
+                     read = followed.read](Result<std::string> state) {
     post([this, key, home, read, state = std::move(state)] {
       --homes_.at(home).running;
       const auto found = followed_.find(key);
@@ -189,7 +199,8 @@ void Followers::finish(const std::string& key, Followed& followed, const Result<
   const Clock::time_point now = Clock::now();
   const auto update = update_of(followed.entity, state);
   if (update) followed.etag = update.value()->etag;
-  followed.failing_since = update ? std::nullopt : std::optional(followed.failing_since.value_or(now));
+  followed.failing_since =
+      update ? std::nullopt : std::optional(followed.failing_since.value_or(followed.read_at));
   const Clock::duration failing = now - followed.failing_since.value_or(now);
   for (auto& [id, follower] : followed.followers) {
     Wait& wait = follower.wait;
@@ -208,22 +219,19 @@ void Followers::finish(const std::string& key, Followed& followed, const Result<
                     : std::clamp<Clock::duration>(failing, follow_read_interval, follow_check_interval)));
 }
 
-// Runs on the member-calls thread.
 void Followers::serve_read(const std::string& key, std::uint64_t member,
                            const MemberResponder<std::string>& respond) {
   const std::size_t slash = key.find('/');
   if (slash == std::string::npos || member == 0) return respond(undecodable_call());
-  if (served_ >= follow_reads_served_max)
+  const std::string type = management::percent_decode_leniently(key.substr(0, slash));
+  if (served_.size() >= follow_reads_served_max || served_.count(type) >= follow_reads_served_per_type_max)
     return respond(
         error(ErrorCode::overloaded, "the entity's home is reading too many entities: retry later"));
-  ++served_;
   read_followed_state(
-      host_,
-      {management::percent_decode_leniently(key.substr(0, slash)),
-       management::percent_decode_leniently(key.substr(slash + 1))},
-      member, [this, key, member] { post([this, key, member] { changed_[member].push_back(key); }); },
-      [this, respond](Result<std::string> state) {
-        --served_;
+      host_, {type, management::percent_decode_leniently(key.substr(slash + 1))}, member,
+      [this, key, member] { post([this, key, member] { changed_[member].push_back(key); }); },
+      [this, respond, served = served_.insert(type)](Result<std::string> state) {
+        post([this, served] { served_.erase(served); }, Urgency::soon);
         respond(std::move(state));
       });
 }

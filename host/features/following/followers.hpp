@@ -66,12 +66,15 @@ class Followers {
     Clock::time_point due{};  // in `due_`, unless a read is pending
     std::optional<Clock::time_point> failing_since{};
   };
-  struct Home {
+  // Each type has its own, because the entities of a blocking type can keep their reads waiting for long.
+  struct Reads {
     std::map<std::uint64_t, std::string> queued;  // keys, by the number of the read
     std::size_t running = 0;
   };
 
-  void post(std::function<void()> task);
+  enum class Urgency : std::uint8_t { now, soon };
+
+  void post(std::function<void()> task, Urgency urgency = Urgency::now);
   void run();
   void mark_stale(const std::string& key);
   void schedule(const std::string& key, Followed& followed, Clock::time_point due);
@@ -86,13 +89,14 @@ class Followers {
   const HostParts& host_;
   std::map<std::string, Followed> followed_;  // by key: the type, a slash, and the percent-encoded id
   std::set<std::pair<Clock::time_point, std::string>> due_;
-  std::map<std::uint64_t, Home> homes_;
+  std::map<std::pair<std::uint64_t, std::string>, Reads> homes_;  // by the home's uid, and the type
   std::uint64_t reads_ = 0;
   std::map<std::uint64_t, std::vector<std::string>> changed_;  // the keys to be sent to each member
-  std::set<std::uint64_t> notifying_;   // the members that have a pending call with such keys
-  std::atomic<std::size_t> served_{0};  // the pending reads of other members
-  std::mutex mutex_;                    // guards `tasks_`
+  std::set<std::uint64_t> notifying_;  // the members that have a pending call with such keys
+  std::multiset<std::string> served_;  // the types of the pending reads of other members
+  std::mutex mutex_;                   // guards the next two members
   std::vector<std::function<void()>> tasks_;
+  bool looks_again_ = false;  // the thread takes the tasks soon, even if it is not woken
   base::Alarm alarm_;
   std::thread thread_;  // declared last, because it uses all the other fields
 };

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <fstream>
 #include <stdexcept>
 #include <string>
 
@@ -33,6 +34,7 @@ struct Plain {
     if (act.verb == "remind") ctx.set_reminder("later", {.due = shoal::Timestamp{std::chrono::seconds{1}}});
     if (act.verb == "grow") padding.assign(300'000, 'x');
     if (act.verb == "stop") ctx.stop();
+    if (act.verb.starts_with('/')) std::ifstream(act.verb).get();  // waits for the writer of that FIFO
     for (std::int64_t told = 0; act.verb == "tell" && told < act.amount; ++told)
       ctx.tell({"stated", "told"}, "act", Act{"add", 1});
   }

@@ -34,6 +34,7 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     features/memory/memory_shedder_test.cpp
     loading/growing_lags_test.cpp
     loading/type_policies_test.cpp
+    engine/entities/monitoring/followed_entities_test.cpp
     engine/group/hang_detector_test.cpp
     engine/group/turn_watchdog_test.cpp
     node/node_load_test.cpp
