@@ -273,7 +273,8 @@ void ShardJournal::entity_activated(const Turn& turn, const void* slot, DurableS
   if (state.revision > 0 || options_.remembers) return;
   const bool rows_may_expire =
       turn.abi()->timing != SHOAL_TIMING_NONE && turn.entity().type->behaviour.has_rows();
-  if (rows_may_expire || (turn.message() != nullptr && !next_.is_needed_by(turn)))
+  // An unstored entity that has changed its generation has a hash of the other one's format.
+  if (state.saved_hash != 0 || rows_may_expire || (turn.message() != nullptr && !next_.is_needed_by(turn)))
     recorder_->note_initial_state(turn, slot, state);
 }
 

@@ -161,7 +161,8 @@ class EntityType:
         return type("Context", (base,), body | {"_type_name": self.name, "_loop": loop})
 
     def initial_state(self) -> bytes:
-        return encode_exactly(self.cls())
+        """Return it as a turn that only reads would, in which a float's default of 0 becomes 0.0."""
+        return encode_exactly(self.codec.decode(encode_exactly(self.cls())))
 
     def load(self, version: int, stored: bytes) -> bytes:
         try:
@@ -297,7 +298,7 @@ class EntityType:
                 except DECODE_ERRORS:
                     input = _decode_message(function._message, body, input)
             # A new entity is decoded too, so that it shares no default with another.
-            state = state or self.initial_state()
+            state = state or encode_exactly(self.cls())
             try:
                 entity = decode(state)
             except msgspec.ValidationError:

@@ -35,7 +35,7 @@ import shoal
 @dataclasses.dataclass
 class Place:
     airport: str = ""
-    load: float = 0.0
+    load: float = 0
 
 
 @dataclasses.dataclass
@@ -179,7 +179,6 @@ class Devices:
         self.kinds = kinds
         self.chance = random.Random(SEED)
         self.model = {}
-        self.read = set()
         self.served = set()  # (type, whether an index has served it)
         print(f"SHOAL_TEST_SEED={SEED}", file=sys.stderr, flush=True)
 
@@ -199,16 +198,6 @@ class Devices:
             self.model.pop(name, None)
         elif then in ("", "passivate"):
             self.model[name] = state
-        elif then == "read":
-            self.read.add(name)
-
-    def erase_unstored(self):
-        """Another state version would store the initial state of an active entity that was only read."""
-        for name in sorted(self.read - set(self.model)):
-            for kind in self.kinds:
-                assert (
-                    self.anyone().ask(kind, name, "put", {"reading": state_of(), "then": "erase"})[0] == 204
-                )
 
     def command(self, verb, *words):
         for kind in self.kinds:

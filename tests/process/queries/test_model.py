@@ -42,7 +42,6 @@ class Model(unittest.TestCase):
 
         def migrate():
             """The second call reverts the states."""
-            devices.erase_unstored()
             application["module"] = modules[1 - modules.index(application["module"])]
             host.apply(tables(**application), *(("--allow", "reset") if modules is CPP else ()))  # for `bare`
             devices.migrated()

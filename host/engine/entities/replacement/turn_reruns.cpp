@@ -116,6 +116,20 @@ TurnReruns::Before TurnReruns::find_state(const Turn& turn, Entity& entity, cons
   return awaits_state_ ? Before::unknown : copy_state(entity);
 }
 
+// An entity that is only read must not be stored merely because the fallback has another format.
+shoal_status TurnReruns::attempt_on_fallback(Turn& turn, Entity& entity, const TypedSlot& object,
+                                             const Input& input) const {
+  if (!context_.journal) return attempt(turn, entity, object, input);
+  context_.journal->enter(turn, object.slot);
+  turn.durable()->log_state();
+  DurableState& state = ShardEntities::durable(entity);
+  const std::uint64_t own_hash = state.saved_hash;
+  if (own_hash != 0) context_.journal->entity_activated(turn, object.slot, state);
+  const shoal_status status = attempt(turn, entity, object, input);
+  if (status != SHOAL_STATUS_OK) state.saved_hash = own_hash;
+  return status;
+}
+
 // The failed object stays until the rerun has succeeded, so a failure on both is like any other.
 Handled TurnReruns::rerun(Turn& turn, Entity& entity, const Input& input, Before before,
                           shoal_status status) {
@@ -125,13 +139,14 @@ Handled TurnReruns::rerun(Turn& turn, Entity& entity, const Input& input, Before
   context_.prepare(aside.get(), entity, nullptr);
   const TypedSlot object{&context_.generations().fallback(), entities_.begin_move(entity)};
   if (make_fallback(turn, aside.get(), object, input, before)) {
-    if (context_.journal) {
-      context_.journal->enter(turn, object.slot);
-      turn.durable()->log_state();
-    }
-    const shoal_status again = attempt(turn, entity, object, input);
+    const shoal_status again = attempt_on_fallback(turn, entity, object, input);
     if (again == SHOAL_STATUS_OK && !turn.dead_lettered()) count_regression(turn, error);
-    if (!has_failed(again)) return {&hand_back(turn, aside.get(), entity, object, again), again};
+    if (!has_failed(again)) {
+      Entity& back = hand_back(turn, aside.get(), entity, object, again);
+      if (again == SHOAL_STATUS_OK && context_.journal)
+        context_.journal->entity_activated(turn, ShardEntities::slot(back), ShardEntities::durable(back));
+      return {&back, again};
+    }
     // Input that only the generation on trial can decode has not reached the fallback's handler.
     fails_on_both_ = again != SHOAL_STATUS_UNDECODABLE || status == SHOAL_STATUS_UNDECODABLE;
     object.type->behaviour.destroy(object.slot);

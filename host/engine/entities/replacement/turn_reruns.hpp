@@ -56,6 +56,8 @@ class TurnReruns {
   enum class Before : std::uint8_t { unknown, empty, copied };
 
   bool may_rerun(const Turn& turn, Side side) const;
+  shoal_status attempt_on_fallback(Turn& turn, Entity& entity, const TypedSlot& object,
+                                   const Input& input) const;
   shoal_status attempt(Turn& turn, Entity& entity, const TypedSlot& object, const Input& input) const;
   Before copy_in_advance(const Turn& turn, Entity& entity);
   Before copy_state(Entity& entity);
