@@ -82,6 +82,9 @@ struct RowScan {
   // The scan stops at the row that reaches either limit.
   std::size_t count_max = SIZE_MAX;
   std::size_t bytes_max = SIZE_MAX;
+  // Unless this is 0, the scan also stops after so many deleted rows in succession. It then returns the key
+  // at which it has stopped as its last row, without a value. That row may not exist, or may be repeated.
+  std::size_t deleted_max = 0;
 };
 
 struct ScannedRows {

@@ -72,8 +72,7 @@ class RocksStateStore final : public StateStore {
 
   Result<std::optional<StoreMark>> mark(LogShard shard) override {
     return reading([&](rocksdb::DB* database) -> Result<std::optional<StoreMark>> {
-      if (condition_of(shard) != Condition::as_stored || database == nullptr)
-        return std::optional<StoreMark>();
+      if (condition_of(shard) != Condition::as_stored || database == nullptr) return std::nullopt;
       std::string value;
       const rocksdb::Status status = database->Get({}, slice(mark_key(shard)), &value);
       if (status.IsNotFound()) return std::optional<StoreMark>();
@@ -92,8 +91,7 @@ class RocksStateStore final : public StateStore {
     SHOAL_TRY(is_visible, check(shard));
     if (!opening_.takes_writes()) return cannot_write();
     rocksdb::WriteBatch batch;
-    rocksdb::Status status;
-    if (!is_visible) status = forget(shard, batch);
+    rocksdb::Status status = is_visible ? rocksdb::Status() : forget(shard, batch);
     if (status.ok() && changes.drops_rows) status = delete_prefix(rows_begin(shard), batch);
     if (status.ok()) status = batch.Put(mark_key(shard), mark_value(shard, mark));
     if (status.ok()) status = add(shard, changes.rows, batch);
@@ -319,6 +317,7 @@ class RocksStateStore final : public StateStore {
     options.fill_cache = !options.total_order_seek;  // a scan of many entities must not evict hot blocks
     options.iterate_lower_bound = &lower;
     options.iterate_upper_bound = &upper;
+    options.max_skippable_internal_keys = scan.deleted_max;
     const std::unique_ptr<rocksdb::Iterator> at(database.NewIterator(options));
     scan.is_descending ? at->SeekForPrev(upper) : at->Seek(lower);
     ScannedRows found;
@@ -330,9 +329,12 @@ class RocksStateStore final : public StateStore {
       found.is_end = found.rows.size() < scan.count_max && bytes < scan.bytes_max;
       if (!found.is_end) break;
     }
-    if (const auto status = status_of(*at); !status.ok())
-      return failed_read("scan the rows of", shard, status);
-    return found;
+    std::string key;
+    rocksdb::Status status = at->status().IsIncomplete() ? RocksDisk::take_read_error() : status_of(*at);
+    if (status.ok() && !at->status().ok()) status = at->GetProperty("rocksdb.iterator.internal-key", &key);
+    if (!status.ok()) return failed_read("scan the rows of", shard, status);
+    if (!key.empty()) found.rows.push_back({key.substr(prefix.size()), {}});
+    return ScannedRows{std::move(found.rows), found.is_end && key.empty()};
   }
 
   // Once a compaction has failed to read a file, the database refuses all writes until it is reopened.
@@ -363,10 +365,9 @@ class RocksStateStore final : public StateStore {
     for (const StoredState& state : states) sorted.emplace_back(tag_of(state.entity), &state);
     std::ranges::sort(sorted);
     rocksdb::Status status;
-    for (auto next = sorted.begin(); status.ok() && next != sorted.end(); ++next) {
-      const StoredState* state = next->second;
-      const std::string key = state_key(shard, state->entity);
-      status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
+    for (auto at = sorted.begin(); status.ok() && at != sorted.end(); ++at) {
+      const std::string key = state_key(shard, at->second->entity);
+      status = at->second->revision == 0 ? batch.Delete(key) : batch.Put(key, state_value(key, *at->second));
     }
     return status;
   }

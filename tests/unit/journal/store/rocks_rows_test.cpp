@@ -2,6 +2,7 @@
 // writes and scans against a std::map, in memtables and in files; and files that are changed or cut.
 #include <map>
 #include <random>
+#include <set>
 #include <thread>
 
 #include "journal/store/rocks_opening.hpp"
@@ -46,6 +47,35 @@ TEST_F(RocksRowsTest, APrefixDeletesOnlyTheEarlierRowsOfItsShardThatBeginWithIt)
   EXPECT_EQ(row(next_shard_), "earlier");
   EXPECT_EQ(store_->read_row(stored_shard, other).value(), "kept");
   EXPECT_EQ(store_->read_row(stored_shard, key_ + "2").value(), "later");
+}
+
+TEST_F(RocksRowsTest, AScanMayStopAmongDeletedRowsAndContinueThere) {
+  std::vector<RowWrite> rows;
+  for (int number = 1'000; number < 2'000; ++number) rows.push_back({key_ + std::to_string(number), "live"});
+  write_rows(rows);
+  std::erase_if(rows, [](const RowWrite& one) { return one.key.ends_with("50"); });
+  for (RowWrite& one : rows) one.value.reset();
+  write_rows(rows);
+  for (const bool is_descending : {false, true}) {
+    for (std::size_t deleted_max = 30; deleted_max < 110; ++deleted_max) {
+      RowScan scan{
+          .from = key_, .to = key_ + "3", .is_descending = is_descending, .deleted_max = deleted_max};
+      std::set<std::string> live;
+      std::size_t reads = 0;
+      for (ScannedRows found{{}, false}; !found.is_end && reads < rows.size(); ++reads) {
+        found = store_->scan_rows(stored_shard, scan).value();
+        for (const StoredRow& one : found.rows) {
+          ASSERT_TRUE(scan.from <= one.key && one.key < scan.to) << one.key;
+          if (one.key.ends_with("50")) live.insert(one.key);
+        }
+        if (found.is_end) continue;
+        if (is_descending) scan.to = found.rows.back().key;
+        if (!is_descending) scan.from = found.rows.back().key + '\0';
+      }
+      EXPECT_EQ(live.size(), 10U) << deleted_max;
+      EXPECT_TRUE(reads > 1 && reads < rows.size()) << reads;
+    }
+  }
 }
 
 TEST_F(RocksRowsTest, ReadsAndScansAreAsInAMap) {
