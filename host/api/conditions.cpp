@@ -16,6 +16,7 @@ namespace shoal::management {
 namespace {
 
 constexpr std::size_t sort_key_bytes_max = 256;
+constexpr std::size_t number_key_bytes = 1 + sizeof(double) + sizeof(std::uint16_t);
 constexpr std::size_t date_bytes = std::string_view("2026-03-01").size();
 
 std::optional<shoal::detail::Instant> instant_of_text(std::string_view text) {
@@ -88,6 +89,12 @@ std::string sort_key(std::string key) {
   key.resize(sort_key_bytes_max);
   key.back() = '\0';
   return key;
+}
+
+std::size_t sort_key_size(std::string_view bytes) {
+  const ValueKind kind = kind_of_key(bytes);
+  if (kind == ValueKind::string) return bytes.find('\0') + 1;
+  return kind == ValueKind::number ? number_key_bytes : kind == ValueKind::boolean ? 2 : 1;
 }
 
 std::string_view text_of(ValueKind kind) {

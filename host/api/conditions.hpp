@@ -19,6 +19,8 @@ std::string value_key(std::string_view json);
 inline ValueKind kind_of_key(std::string_view key) { return static_cast<ValueKind>(key.front()); }
 // Returns the key by which a value is sorted and indexed. Only the start of a long string counts.
 std::string sort_key(std::string key);
+// Returns the size of the sort key with which `bytes` begin.
+std::size_t sort_key_size(std::string_view bytes);
 // For example "a number".
 std::string_view text_of(ValueKind kind);
 // Whether the text is an ISO 8601 date with a time. Its key depends only on the instant.

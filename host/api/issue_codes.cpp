@@ -110,6 +110,11 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "unreadable_states",
      .next_step = "load a module that can read the states",
      .command = "shoal entity parked {type}"},
+    {.code = "index_abandoned",
+     .message = "type {type}: queries scan {count} of its shards",
+     .cause = "over a thousand states in each cannot be read, so their indexes have been dropped",
+     .next_step = "load a module that can read the states; or repair or erase them, and restart the host",
+     .command = "shoal entity list {type} --states"},
     {.code = "dead_letters",
      .next_step = "fix the producer or the module, and run 'shoal dead-letters replay' if any are pending; "
                   "this warning ends a minute after the last failure",

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,6 +55,7 @@ class ListingPage {
 
   // Whether the position is between the cursor and the end.
   bool covers(const ListingCursor& at) const;
+  // Ignores a second line of an entity, whose place in an order may change while the page is filled.
   void add(ListingCursor at, Line line);
   void end_at(const ListingCursor& at);
   void merge(ListingPage other);
@@ -77,6 +79,7 @@ class ListingPage {
  private:
   const ListingQuery* query_;
   std::map<ListingCursor, Line, Order> lines_;
+  std::set<std::string> ids_;  // of the lines, if the query is ordered
   std::optional<ListingCursor> end_;
   std::uint64_t entities_ = 0;
   std::size_t bytes_ = 0;

@@ -197,6 +197,7 @@ struct TypeCounters {
   AffectedEntities retrying;    // their handlers have thrown `shoal::Retry`
   AffectedEntities unreadable;  // their states cannot be read, and they are not parked
   std::atomic<std::uint64_t> shards_full_of_letters{0};  // their input waits
+  std::atomic<std::uint64_t> abandoned_indexes{0};       // counts shards; see ShardIndex
   // The open asks with `retry_for`, and the age and the last error of the oldest, as of the last tick.
   std::atomic<std::uint64_t> retrying_asks{0};
   std::atomic<std::int64_t> retrying_ask_age_ms{0};

@@ -155,6 +155,7 @@ void add_type_warnings(const engine::OpenType& type, const config::Config& confi
   add_counted({.code = "retrying_asks_full", .count = type.sum(&engine::TypeCounters::shards_blocked)});
   add_counted(
       {.code = "dead_letters_full", .count = type.sum(&engine::TypeCounters::shards_full_of_letters)});
+  add_counted({.code = "index_abandoned", .count = type.sum(&engine::TypeCounters::abandoned_indexes)});
   add_request_window_warning(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
     const auto turn = type.watchdog->state(LaneIndex{thread}, engine::TurnWatchdog::Clock::now());

@@ -7,7 +7,18 @@ import shutil
 import tempfile
 import unittest
 
-from devices import CPP, Devices, get, import_states, page, pages, state_of, tables, wait_indexed
+from devices import (
+    CPP,
+    Devices,
+    get,
+    import_states,
+    page,
+    pages,
+    python_modules,
+    state_of,
+    tables,
+    wait_indexed,
+)
 
 # isort: split
 import environment  # devices has put these on the path
@@ -175,6 +186,14 @@ class Queries(unittest.TestCase):
             code, text = get(host, "trip", where=where)
             self.assertEqual((400, True), (code, advice in text), text)
 
+    def test_reading_a_python_entity_stores_nothing_in_either_state_version(self):
+        first, second = python_modules(pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())))
+        host = self.start(tables(first, ["stated", "plain"]))
+        for module in (first, second):
+            host.apply(tables(module, ["stated", "plain"]))
+            self.assertEqual(204, host.ask("stated", "a", "put", {"reading": state_of(), "then": "read"})[0])
+            self.assertEqual([], ids(host, "stated", order="delay"))
+
     def test_one_page_covers_many_shards(self):
         host = self.start(tables(CPP[0], ["stated"], shards=500))
         import_states(host, "stated", FLEET)
@@ -203,6 +222,29 @@ class Queries(unittest.TestCase):
             wait_indexed(host, "stated")
         code, out, err = host.shoal("entity", "list", "stated", "--where", "delay>0")
         self.assertEqual((1, "d\n"), (code, out), err)
+
+    def test_an_abandoned_index_is_reported_until_a_module_can_read_the_states(self):
+        module = shutil.copy(CPP[0], self.enterContext(tempfile.TemporaryDirectory()))
+        host = self.enterContext(
+            Host({**tables(module, ["stated"], shards=1), "journal": {"lease": "100ms"}})
+        )
+        import_states(host.start_ready(), "stated", {f"d{at}": state_of("cursed") for at in range(1_100)})
+
+        def restart_with(version):
+            self.assertEqual(0, host.stop())
+            shutil.copy(version, module)
+            host.start_ready()
+
+        def is_reported():
+            return "index_abandoned" in host.shoal("why", "--format", "json")[1]
+
+        restart_with(CPP[1])
+        host.wait(is_reported, "the abandoned index is reported", every=0.2)
+        trailer = page(host, "stated", where="delay=1", count="true")[1]
+        self.assertEqual((None, 1_100), (trailer["index"], trailer["errors"]))
+        restart_with(CPP[0])
+        wait_indexed(host, "stated")
+        self.assertFalse(is_reported())
 
     def test_more_changes_than_are_tracked_a_wide_range_and_a_restart(self):
         host = self.start(tables(CPP[0], ["stated"], shards=1, active_entities_max=100))

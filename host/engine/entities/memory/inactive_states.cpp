@@ -73,7 +73,10 @@ void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark)
   mark_.checkpoint_end = found_mark_.checkpoint_end;
   mark_.index = found_mark_.index;
   ChangedIds* changed = context_.journal->changed_ids();
-  changed == nullptr ? drop_index() : changed->resume(mark_.index.through);
+  // A reader does not maintain indexes, so they would keep the values of erased entities.
+  const bool keeps_index = changed != nullptr && !context_.journal->is_reading_ahead();
+  if (!keeps_index) drop_index();
+  if (changed != nullptr) changed->resume(keeps_index ? mark_.index.through : journal::Sequence{});
   if (!context_.journal->is_reading_ahead()) return context_.journal->read(choose_start(found_mark_));
   // A reader has asked for the log before the mark was validated. An earlier reader may have advanced it.
   if (found_mark_.resume.begin < start_.begin) discard_store(lost_start);
@@ -204,8 +207,8 @@ void InactiveStates::drop_index() {
 
 // No write may precede the first replayed record, which decides whether the stored rows are kept.
 bool InactiveStates::add_index_write(journal::StoreWrite& next) {
-  if (!index_write_ || !context_.is_open() || index_write_->needs > context_.journal->committed())
-    return false;
+  const bool is_early = is_start_unchecked_ && !context_.is_open();
+  if (!index_write_ || is_early || index_write_->needs > context_.journal->committed()) return false;
   next.rows.insert(next.rows.end(), std::make_move_iterator(index_write_->rows.begin()),
                    std::make_move_iterator(index_write_->rows.end()));
   mark_.index = std::exchange(index_write_, std::nullopt)->mark;

@@ -10,6 +10,10 @@ namespace {
 
 using management::Condition;
 
+// A field that keeps changing leaves deleted entries until the store is compacted, and a read blocks the
+// lane.
+constexpr std::size_t deleted_entries_max = 10'000;
+
 // All entries of an index have the same `journal::row_prefix_bytes`, so that reads of them are cached.
 std::string index_prefix(std::string_view field) {
   std::string prefix = table_begin(RowTable::index_entries);
@@ -42,15 +46,9 @@ std::string index_entry_key(std::string_view field, std::string_view value,
   return key.append(entity.id);
 }
 
-std::string index_entry_value(std::string_view value) {
-  std::string size;
-  append_big_endian(static_cast<std::uint16_t>(value.size()), size);
-  return size;
-}
-
-management::ListingCursor read_index_entry(const journal::StoredRow& entry) {
-  const std::string_view key = std::string_view(entry.key).substr(journal::row_prefix_bytes);
-  const std::size_t size = read_big_endian<std::uint16_t>(entry.value);
+management::ListingCursor read_index_entry(std::string_view key) {
+  key.remove_prefix(journal::row_prefix_bytes);
+  const std::size_t size = management::sort_key_size(key);
   return {.position = {read_big_endian<std::uint32_t>(key.substr(size)),
                        std::string(key.substr(size + sizeof(std::uint32_t)))},
           .value = std::string(key.substr(0, size))};
@@ -76,10 +74,11 @@ std::optional<IndexRange> choose_index(const management::ListingQuery& query,
   journal::RowScan& entries = range.entries;
   entries.from = index_prefix(range.field);
   entries.to = entries.from + '\xff';
+  entries.deleted_max = deleted_entries_max;
   for (const Condition& one : query.conditions) {
     if (one.field == range.field) narrow_to(one, entries);
   }
-  entries.is_descending = range.order == same && query.request.is_descending;
+  entries.is_descending = range.order == same && query.request.is_descending();
   if (range.order != same ||
       (query.is_ordered() ? query.from.value.empty() : query.from.shard != shard.value))
     return range;

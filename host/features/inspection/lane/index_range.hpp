@@ -16,9 +16,8 @@ namespace shoal::engine {
 // `value` is a management::sort_key.
 std::string index_entry_key(std::string_view field, std::string_view value,
                             const management::ListingPosition& entity);
-std::string index_entry_value(std::string_view value);
-// The reverse of those. Only `value` and `position` are set.
-management::ListingCursor read_index_entry(const journal::StoredRow& entry);
+// The reverse of that. Only `value` and `position` are set.
+management::ListingCursor read_index_entry(std::string_view key);
 
 struct IndexRange {
   // How the order of the entries relates to that of the query.

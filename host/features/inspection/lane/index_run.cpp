@@ -25,12 +25,21 @@ std::optional<std::string> IndexRun::stale_ids(Shard& shard) {
   return index == nullptr ? std::nullopt : index->stale_ids(shard);
 }
 
+std::uint64_t IndexRun::count_abandoned(TypeNumber type) const {
+  std::uint64_t abandoned = 0;
+  for (auto at = indexes_.lower_bound({type, ShardId{0}}); at != indexes_.end() && at->first.first == type;
+       ++at)
+    abandoned += at->second.is_abandoned() ? 1U : 0U;
+  return abandoned;
+}
+
 // Each tick starts with another shard, because it may end before the last shard's turn.
 void IndexRun::tick() {
   due_.clear();
   is_building_ = is_behind_ = false;
   std::uint64_t log_bytes = 0;
   for (const LaneType& type : ctx_.shards.types()) {
+    if (type.plan.counters) type.plan.counters->abandoned_indexes = count_abandoned(type.name->number);
     if (type.plan.policy.indexes.empty()) continue;
     type.for_each_awake([&](Shard& shard) {
       const ShardIndex* index = find(shard, type.plan.policy);

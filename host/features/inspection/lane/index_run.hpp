@@ -32,6 +32,7 @@ class IndexRun : public LanePart {
   // Returns null unless the shard has an index that can be maintained now.
   ShardIndex* find(Shard& shard, const TypePolicy& policy);
   bool run_slice(LaneLoad load);
+  std::uint64_t count_abandoned(TypeNumber type) const;
 
   LaneContext& ctx_;
   std::map<ShardKey, ShardIndex> indexes_;

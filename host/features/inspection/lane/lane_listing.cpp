@@ -52,7 +52,7 @@ void append_description(const ListingQuery& query, EntityScan::Line& line, Listi
 
 ListingPage::Line write_listed(const ListingQuery& query, EntityScan::Line& line) {
   using Kind = EntityScan::Line::Kind;
-  if (query.request.counts)
+  if (query.request.counts())
     return {{}, line.kind == Kind::failed ? 0U : 1U, line.kind == Kind::failed ? 1U : 0U};
   ListingPage::Line written{R"({"id":")" + management::percent_encode(line.at.id) + '"',
                             line.at.row ? 0U : 1U};
@@ -70,7 +70,7 @@ ListingPage::Line write_listed(const ListingQuery& query, EntityScan::Line& line
 
 LaneListing::LaneListing(std::shared_ptr<const ListingQuery> query, TypeNumber type,
                          const std::vector<ShardId>& shards)
-    : query_(std::move(query)), type_(type), hits_(ListingPage::Order{query_->request.is_descending}) {
+    : query_(std::move(query)), type_(type), hits_(ListingPage::Order{query_->request.is_descending()}) {
   for (const ShardId shard : shards) sources_.push_back({shard});
 }
 
@@ -179,7 +179,8 @@ Result<ScanStep> LaneListing::step_scan(LaneContext& ctx) {
       return ScanStep::ended;
     management::ListingRequest request = query_->request;
     scan_limit_ = std::min(2 * scan_limit_, management::page_limit_max);
-    request.limit = request.reads_fields() || request.counts ? scan_limit_ : request.limit - page_.entities();
+    request.limit =
+        request.reads_fields() || request.counts() ? scan_limit_ : request.limit - page_.entities();
     scan_.emplace(std::move(request), *scan_from_);
   }
   SHOAL_TRY(shard, find(ctx, sources_[opened_ - 1]));
@@ -201,7 +202,7 @@ bool LaneListing::read_entries(Shard& shard, std::size_t source) {
       entries.from < entries.to ? shard.journal()->store().scan(entries) : journal::ScannedRows{};
   if (range->order == unstable && !found.is_end) return false;
   for (const journal::StoredRow& row : found.rows) {
-    Cursor entry = read_index_entry(row);
+    Cursor entry = read_index_entry(row.key);
     if (range->order != same) {
       append_listed_id(entry.position.id, unsorted_);
       continue;
@@ -256,27 +257,24 @@ Result<ScanStep> LaneListing::step_hits(LaneContext& ctx) {
 
 Result<ScanStep> LaneListing::check(Shard& shard, const Turn& turn, std::size_t source,
                                     const EntityScan::Position& at) {
-  if (!at.id.starts_with(query_->request.prefix) || listed_.contains(at.id)) return ScanStep::ended;
+  if (!at.id.starts_with(query_->request.prefix)) return ScanStep::ended;
   std::optional<EntityScan::Line> line;
   const ScanStep step = reader_.read(shard, turn, at, line);
-  if (!line) return step;
-  SHOAL_TRY(is_added, add(source, std::move(*line)));
-  if (is_added && query_->is_ordered()) listed_.insert(at.id);
+  if (line) SHOAL_TRYV(add(source, std::move(*line)));
   return step;
 }
 
 // An unreadable state comes first in any order, since it might belong there.
-Result<bool> LaneListing::add(std::size_t source, EntityScan::Line line) {
-  std::string value(1, query_->request.is_descending ? '\x7f' : '\0');
+Result<void> LaneListing::add(std::size_t source, EntityScan::Line line) {
+  std::string value(1, query_->request.is_descending() ? '\x7f' : '\0');
   if (check_description(line) && query_->request.reads_fields()) {
     SHOAL_TRY(match, query_->match(line.text));
-    if (!match) return false;
+    if (!match) return success();
     value = std::move(*match);
   }
   Cursor at = cursor_of(source, line.at, std::move(value));
-  if (!page_.covers(at)) return false;
-  page_.add(std::move(at), write_listed(*query_, line));
-  return true;
+  if (page_.covers(at)) page_.add(std::move(at), write_listed(*query_, line));
+  return success();
 }
 
 }  // namespace shoal::engine

@@ -12,7 +12,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -64,7 +63,7 @@ class LaneListing {
   Result<ScanStep> step_unsorted(LaneContext& ctx);
   Result<ScanStep> step_hits(LaneContext& ctx);
   Result<ScanStep> check(Shard& shard, const Turn& turn, std::size_t source, const EntityScan::Position& at);
-  Result<bool> add(std::size_t source, EntityScan::Line line);
+  Result<void> add(std::size_t source, EntityScan::Line line);
 
   const std::shared_ptr<const management::ListingQuery> query_;
   const TypeNumber type_;
@@ -83,7 +82,6 @@ class LaneListing {
   std::size_t next_unsorted_ = 0;
 
   std::map<Cursor, Hit, management::ListingPage::Order> hits_;
-  std::set<std::string> listed_;  // the hits of an ordered page, which may change while it is filled
   EntityReader reader_{EntityReader::Wants::stored_states};
 };
 

@@ -18,8 +18,6 @@ constexpr std::int64_t index_cycle_ns = 1'000 * ns_per_ms;
 constexpr std::size_t built_id_bytes_per_cycle = 64 * 1024;
 constexpr std::size_t index_write_bytes = 1024 * 1024;
 constexpr std::size_t index_row_bytes_beside = 48;
-// With more of them, the index is given up until the module is replaced or the shard is reopened.
-constexpr std::size_t unsettled_max = 1'024;
 
 // The label also covers the module's settings. The result is never 0.
 std::uint64_t index_definition(const modules::EntityType& type, const TypePolicy& policy) {
@@ -33,9 +31,7 @@ std::uint64_t index_definition(const modules::EntityType& type, const TypePolicy
 
 bool ShardIndex::follow(Shard& shard, const TypePolicy& policy) {
   const Generations& generations = shard.generations();
-  if (!shard.is_open() || shard.is_closing() || !shard.states().is_store_open() ||
-      (generations.are_two() && !generations.is_standby()))
-    return false;
+  if (!shard.is_open() || shard.is_closing() || !shard.states().is_store_open()) return false;
   ShardJournal& journal = *shard.journal();
   if (ownership_ != journal.ownership()) {
     *this = {};
@@ -43,9 +39,17 @@ bool ShardIndex::follow(Shard& shard, const TypePolicy& policy) {
     mark_ = shard.states().index_mark();  // `replacements_` stays 0, since one may have followed the opening
   }
   ChangedIds& changed = *journal.changed_ids();
+  // An index that is not maintained would keep the values of erased entities.
+  const bool is_replaced = generations.are_two() && !generations.is_standby();
+  if (is_replaced || (is_abandoned() && attempt_ == generations.attempt())) {
+    changed.lose();
+    shard.states().drop_index();
+    return false;
+  }
   if (changed.is_lost() || attempt_ != generations.attempt()) {
     const std::uint64_t definition = index_definition(generations.old_type(), policy);
-    if (changed.is_lost() || definition != mark_.definition || replacements_ != generations.replacements()) {
+    if (changed.is_lost() || is_abandoned() || definition != mark_.definition ||
+        replacements_ != generations.replacements()) {
       *this = {};
       ownership_ = journal.ownership();
       replacements_ = generations.replacements();
@@ -61,7 +65,7 @@ bool ShardIndex::follow(Shard& shard, const TypePolicy& policy) {
     std::string().swap(ids_);
     written_ = next_ = 0;
   }
-  return unsettled_.size() <= unsettled_max;
+  return true;
 }
 
 bool ShardIndex::is_behind(const Shard& shard) const {
@@ -142,7 +146,7 @@ void ShardIndex::update(Shard& shard, const TypePolicy& policy, const EntityRead
     if (line) append_listed_id(value, values);
     if (value == former) continue;
     if (!former.empty()) put(index_entry_key(field, former, at));
-    if (line) put(index_entry_key(field, value, at), index_entry_value(value));
+    if (line) put(index_entry_key(field, value, at), "");
   }
   if (values != before) put(std::move(key), line ? std::optional(std::move(values)) : std::nullopt);
 }

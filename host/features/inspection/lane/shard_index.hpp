@@ -19,8 +19,13 @@ class ShardIndex {
  public:
   // An index with a longer list of stale ids is *behind*, and serves no query.
   static constexpr std::size_t stale_bytes_max = 512 * 1024;
+  // With more entities that have no lasting description, the index is *abandoned* until the module is
+  // replaced or the shard is reopened.
+  static constexpr std::size_t unsettled_max = 1'024;
 
-  // Brings this object up to date with the shard's ownership and module. The other functions require that it
+  bool is_abandoned() const { return unsettled_.size() > unsettled_max; }
+
+  // Brings this object up to date with the shard's ownership and module. The functions below require that it
   // has just returned true, which means that the index can be maintained.
   bool follow(Shard& shard, const TypePolicy& policy);
 

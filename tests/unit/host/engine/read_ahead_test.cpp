@@ -241,6 +241,26 @@ TEST_P(ReadAheadStoreTest, ARestartedHostUsesWhatItsStoreHas) {
   EXPECT_EQ(ask(after, "large8").size(), 10'000U);
 }
 
+TEST_P(ReadAheadStoreTest, AFormerOwnerKeepsNoIndexInWhichErasedValuesWouldStay) {
+  policy_.indexes = {"text"};
+  const Tally& indexed = generations_.emplace_back(Tally::Options{.has_handlers = false, .describes = true});
+  Host& first = start_owner(indexed);
+  Host& second = start(indexed);
+  const auto await_rows = [&](std::size_t count) {
+    run_until([&] { return first.states->rows(log_shard()).size() == count; });
+  };
+  ask(first, "a", "+1");
+  ask(first, "b", "+2");
+  await_rows(4);
+  move(first, second);
+  ASSERT_TRUE(first.group->read_ahead(*first.type, the_shard));
+  ask(second, "a");
+  erase(second, "a");
+  await_rows(0);
+  move(second, first);
+  await_rows(2);
+}
+
 TEST_P(ReadAheadStoreTest, IsBlockedWhileItsDiskIsFull) {
   Host& owner = start_owner(one_);
   Host& reader = start_reader(one_);

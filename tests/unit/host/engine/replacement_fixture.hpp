@@ -47,8 +47,9 @@ class ReplacementTest : public testing::TestWithParam<Kind> {
     journal::StoreThreadOptions store;
     store.wake = lane.waker();
     lane.use_store(std::make_unique<journal::StoreThread>(states_, std::move(store)));
-    const auto policy_of = [](const modules::EntityType&) {
+    const auto policy_of = [this](const modules::EntityType&) {
       TypePolicy policy;
+      policy.indexes = indexes_;
       if (is_durable())
         policy.durability = GetParam() == Kind::state ? Durability::state : Durability::events;
       policy.blocking_threads = 2;
@@ -140,6 +141,7 @@ class ReplacementTest : public testing::TestWithParam<Kind> {
   }
 
   std::deque<Tally> generations_;
+  std::vector<std::string> indexes_;
   MemoryJournal journal_;
   MemoryStates states_;
   ActiveLimits limits_;

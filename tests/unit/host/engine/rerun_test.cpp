@@ -103,6 +103,47 @@ TEST_P(RerunTest, ADecoderOrAConstructorThatFailsIsARegression) {
   EXPECT_EQ(ask("z0"), "a:xy");
 }
 
+TEST_P(RerunTest, AnEntityThatIsOnlyReadIsNotStoredInEitherFormat) {
+  if (GetParam() != Kind::state) return;
+  const auto revision = [this] {
+    std::promise<std::uint64_t> found;
+    std::future<std::uint64_t> result = found.get_future();
+    group_->lane(LaneIndex{0}).put([&](Lane& lane) {
+      const Shard& shard = *lane.find_shard(type_->number, ShardId{0});
+      found.set_value(ShardEntities::durable(*shard.entities().find("new0", hash_of("new0"))).revision);
+    });
+    return result.get();
+  };
+  prepare({.undecodable = '%'});
+  EXPECT_EQ(ask("new0"), "a:");
+  roll_out(at_share(100));
+  for (const char* command : {"?", "?%", "garbage"}) {
+    ask("new0", command);
+    EXPECT_EQ(ask("new0"), "bb:");
+    EXPECT_EQ(revision(), 0U) << command;
+  }
+  EXPECT_EQ(ask("new0", "+%"), "a:%");
+  EXPECT_EQ(revision(), 1U);
+}
+
+TEST_P(RerunTest, ACanaryLeavesNoIndexInWhichErasedValuesWouldStay) {
+  if (!is_durable()) return;
+  indexes_ = {"text"};
+  const auto former = make({.name = "a", .describes = true}).type;
+  const auto release = make({.name = "bb", .describes = true}).type;
+  const auto has_rows = [&](std::size_t count) {
+    return comes_true([&] { return states_.rows({former->number, ShardId{0}}).size() == count; });
+  };
+  start({former});
+  ask("a0", "+1");
+  EXPECT_TRUE(has_rows(2));
+  roll_out({former, release, 50});
+  EXPECT_TRUE(has_rows(0));
+  roll_out({former, release, 100});
+  roll_out({release});
+  EXPECT_TRUE(has_rows(2));
+}
+
 TEST_P(RerunTest, GrowthIsCountedAfterAWarmUpOnEachGeneration) {
   if (GetParam() != Kind::state) return;
   prepare({});

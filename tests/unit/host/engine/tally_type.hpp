@@ -44,6 +44,7 @@ class Tally {
     char unconstructed = 0;     // its constructor fails for an id with this letter
     std::shared_ptr<const modules::Generation> generation{};  // lends its stored shapes
     bool has_rows = false;
+    bool describes = false;  // as an object with the member "text"
   };
 
   explicit Tally(Options options) : options_(std::move(options)) {
@@ -157,6 +158,10 @@ class Tally {
       of(state).object(slot).text = saved.substr(1);
       return SHOAL_STATUS_OK;
     };
+    table_.describe = [](void* state, const void* slot, const shoal_writer* to) {
+      return to->write(to->state, to_bytes(R"({"text":")" + of(state).object(slot).text + "\"}"));
+    };
+    if (!options_.describes) table_.describe = nullptr;
     if (!options_.reverts) return;
     table_.state_version_min = 1;
     table_.save_as = [](void* state, const void* slot, std::uint32_t version, const shoal_writer* to) {

@@ -19,6 +19,7 @@ shoal_test(test_unit_host_management LABEL unit
     ../api/json_codec_test.cpp
     ../api/json_patch_test.cpp
     ../api/json_text_test.cpp
+    ../api/listing_page_test.cpp
     ../features/diagnostics/routes/metrics_test.cpp
     ../features/diagnostics/routes/metrics_text_test.cpp
     ../features/applications/routes/module_routes_test.cpp
