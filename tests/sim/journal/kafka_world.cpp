@@ -161,13 +161,11 @@ bool KafkaWorld::opens_copy(KafkaProcess& process, std::uint32_t shard, const Te
     process.poll();
   }
   if (process.is_open(shard)) {
-    if (process.texts(shard) != original) breaches_.push_back("a copy is opened without all of its records");
+    if (process.texts(shard) != original) breaches_.push_back("a copy opens with other records");
     return true;
   }
   if (start == low) breaches_.push_back("a copy with the same offsets is refused");
-  // A copy whose only checkpoint is unfinished looks truncated, which a claim finds out after it is written.
-  const bool may_have_claim = low == 0 && plan_.has_light_checkpoints;
-  if (kafka_.low(shard) != start || kafka_.end(shard) > end + (may_have_claim ? 1 : 0))
+  if (kafka_.low(shard) != start || kafka_.end(shard) > end)
     breaches_.push_back("a refused copy was changed");
   return false;
 }
