@@ -30,7 +30,7 @@ struct ChangeOptions {
 const ChangeOptions& add_change_options(const Command& command, management::ApplyOptions& request) {
   auto& options = command.state<ChangeOptions>();
   command.flag("--yes", options.is_confirmed, "Carry out the plan; without this option, only print it");
-  command.option("--allow", request.allowed, "Give a consent; repeatable")
+  command.option("--allow", request.allowed, "Accept a risk that the plan names; repeatable")
       .form("one-way|dead-letters|reset|drop-type|failures|stored-data|end-trial|pause|remove=NAME")
       .check([](const std::string& text) -> Result<void> {
         if (application::is_consent(text)) return success();
