@@ -229,7 +229,7 @@ std::string absence(const StoredValue& stored, const TypeShapes& reader, Reader 
         subject_of(stored));
   if (stored.role != Role::rows) return "";
   return fmt::format(
-      "lacks the collection '{0}': if it was renamed, keep its stored name; otherwise give a consent, and "
+      "lacks the collection '{0}': if it was renamed, keep its stored name; otherwise allow that, and "
       "delete its rows with `shoal type drop-rows {1} {0}`",
       stored.name, reader.type);
 }
