@@ -77,8 +77,8 @@ void describe(Fields& fields, ListingRequest& request) {
       .optional();
   fields.add("field", request.fields, "List only these fields of each state.").optional();
   fields.add("order", request.order, "Sort by this field.").optional();
-  fields.add("descending", request.descending, "Begin with the highest value of `order`.").optional();
-  fields.add("count", request.count, "Only count the entities. Add up `entities` of all pages.").optional();
+  fields.add("descending", request.is_descending, "Begin with the highest value of `order`.").optional();
+  fields.add("count", request.counts, "Only count the entities. Add up `entities` of all pages.").optional();
 }
 
 void describe(Fields& fields, ListingPart& part) {

@@ -46,8 +46,6 @@ Result<ListingCursor> read_listing_cursor(std::string_view text);
 struct ListingRequest {
   // If so, the listing has no rows, and no entities without a stored state.
   bool reads_fields() const { return !where.empty() || !fields.empty() || !order.empty(); }
-  bool is_descending() const { return descending.value_or(false); }
-  bool counts() const { return count.value_or(false); }
 
   std::string type;
   bool has_states = false;
@@ -57,9 +55,8 @@ struct ListingRequest {
   std::vector<std::string> where{};
   std::vector<std::string> fields{};
   std::string order{};
-  // These two are not sent unless they are set, because release 0.3.0 refuses them.
-  std::optional<bool> descending{};
-  std::optional<bool> count{};
+  bool is_descending = false;
+  bool counts = false;
 };
 
 void describe(Fields& fields, ListingRequest& request);

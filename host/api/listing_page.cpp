@@ -17,7 +17,7 @@ constexpr std::size_t query_terms_max = 32;
 
 // It precedes the value in a client's cursor, which would skip entities in any other order.
 std::string order_of_cursor(const ListingRequest& request) {
-  return request.order.empty() ? "" : (request.is_descending() ? '-' : '+') + request.order + '\0';
+  return request.order.empty() ? "" : (request.is_descending ? '-' : '+') + request.order + '\0';
 }
 
 // Without a declaration, only a state can show that a query names a wrong field or value.
@@ -47,9 +47,9 @@ Result<ListingQuery> read_listing_query(ListingRequest request) {
   if (given.where.size() + given.fields.size() > query_terms_max)
     return refuse(
         fmt::format("a listing takes at most {} conditions and fields: use fewer", query_terms_max));
-  if (given.counts() && (given.has_states || !given.fields.empty() || query.is_ordered()))
+  if (given.counts && (given.has_states || !given.fields.empty() || query.is_ordered()))
     return refuse("a count has no states, fields or order: omit them");
-  if (given.is_descending() && !query.is_ordered()) return refuse("`descending` needs an `order`: add one");
+  if (given.is_descending && !query.is_ordered()) return refuse("`descending` needs an `order`: add one");
   for (const std::string& text : given.where) {
     SHOAL_TRY(condition, read_condition(text));
     query.conditions.push_back(std::move(condition));
@@ -93,7 +93,7 @@ bool ListingPage::Order::operator()(const ListingCursor& a, const ListingCursor&
 }
 
 ListingPage::ListingPage(const ListingQuery& query)
-    : query_(&query), lines_(Order{query.request.is_descending()}) {}
+    : query_(&query), lines_(Order{query.request.is_descending}) {}
 
 bool ListingPage::covers(const ListingCursor& at) const {
   const Order precedes = lines_.key_comp();
@@ -102,7 +102,7 @@ bool ListingPage::covers(const ListingCursor& at) const {
 }
 
 void ListingPage::add(ListingCursor at, Line line) {
-  if (query_->request.counts())
+  if (query_->request.counts)
     at.position = at.shard == query_->from.shard ? query_->from.position : ListingPosition{};
   if (!covers(at) || (query_->is_ordered() && !ids_.insert(at.position.id).second)) return;
   Line& added = lines_.try_emplace(lines_.end(), std::move(at))->second;
@@ -110,7 +110,7 @@ void ListingPage::add(ListingCursor at, Line line) {
   entities_ += line.entities;
   bytes_ += line.text.size();
   added = {std::move(line.text), added.entities + line.entities, added.errors + line.errors};
-  while (!query_->request.counts() &&
+  while (!query_->request.counts &&
          (entities_ > query_->request.limit || bytes_ - lines_.rbegin()->second.text.size() >= bytes_max))
     end_at(lines_.rbegin()->first);
 }
@@ -134,7 +134,7 @@ void ListingPage::merge(ListingPage other) {
 
 // Half of the bytes suffice, so that the last step's lines rarely have to be dropped.
 double ListingPage::fill() const {
-  if (query_->request.counts()) return 0;
+  if (query_->request.counts) return 0;
   return std::max(static_cast<double>(entities_) / static_cast<double>(query_->request.limit),
                   2 * static_cast<double>(bytes_) / bytes_max);
 }

@@ -21,8 +21,6 @@ constexpr std::chrono::seconds listing_timeout{30};
 
 struct ListingOptions : management::ListingRequest {
   std::uint64_t entities_max = UINT64_MAX;
-  bool has_descending_flag = false;
-  bool has_count_flag = false;
 };
 
 struct ListedPage {
@@ -65,8 +63,6 @@ Error unreadable_states(std::uint64_t count) {
 }
 
 Exit list_all_entities(const Client& client, ListingOptions request) {
-  if (request.has_descending_flag) request.descending = true;
-  if (request.has_count_flag) request.count = true;
   LongTask task(client);
   std::uint64_t entities = 0;
   std::uint64_t errors = 0;
@@ -81,7 +77,7 @@ Exit list_all_entities(const Client& client, ListingOptions request) {
     if (!std::cout.flush())
       return error(ErrorCode::failed, "the listing is incomplete, because its output cannot be written");
     request.cursor = trailer.next;
-    if (!request.cursor.empty() && !request.counts()) {
+    if (!request.cursor.empty() && !request.counts) {
       task.set_resume_advice("the listing is incomplete: continue it with --cursor " +
                              printable(request.cursor));
     }
@@ -90,11 +86,11 @@ Exit list_all_entities(const Client& client, ListingOptions request) {
     task.progress(fmt::format("listed {} entities ({} %)", entities, trailer.percent));
     has_more = !request.cursor.empty() && entities < request.entities_max;
   }
-  if (request.counts()) std::cout << entities << '\n';
+  if (request.counts) std::cout << entities << '\n';
   if (!request.cursor.empty())
     report("there may be more: continue with --cursor " + printable(request.cursor));
   if (errors == 0) return process::exit_ok;
-  if (!is_json || request.counts()) return unreadable_states(errors);
+  if (!is_json || request.counts) return unreadable_states(errors);
   return error(ErrorCode::failed, "{} of the states and rows could not be read: see \"error\" in their lines",
                errors);
 }
@@ -145,8 +141,8 @@ void add_entity_list(const Command& entity) {
       .not_empty()
       .form("FIELD");
   command.option("--order", options.order, "Sort by this field").not_empty().form("FIELD");
-  command.flag("--descending", options.has_descending_flag, "Begin with the highest value of --order");
-  command.flag("--count", options.has_count_flag, "Print only how many there are");
+  command.flag("--descending", options.is_descending, "Begin with the highest value of --order");
+  command.flag("--count", options.counts, "Print only how many there are");
   command.option("--cursor", options.cursor, "Continue where an earlier listing has ended")
       .not_empty()
       .form("TEXT");

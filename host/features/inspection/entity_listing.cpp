@@ -199,7 +199,7 @@ class PageListing : public std::enable_shared_from_this<PageListing> {
     const std::uint32_t first = next_;
     next_ += static_cast<std::uint32_t>(std::min<double>(width, query_.from.shard_count - first));
     const auto rest = std::make_shared<ListingQuery>(query_);
-    if (!query_.request.counts()) rest->request.limit -= page_.entities();
+    if (!query_.request.counts) rest->request.limit -= page_.entities();
     list_shards(host_, rest, first, next_ - first, std::bind_front(&PageListing::take, shared_from_this()));
   }
 
@@ -229,7 +229,7 @@ void list_page(HostParts& host, const management::ListingRequest& request, const
                Callback<std::string> done) {
   auto query = prepare_query(host, request);
   if (!query) return done(query.error());
-  const bool is_query = request.reads_fields() || request.counts();
+  const bool is_query = request.reads_fields() || request.counts;
   if (is_query && cluster::active_version() < management::queries_version) {
     return done(
         error(ErrorCode::refused,
@@ -237,7 +237,7 @@ void list_page(HostParts& host, const management::ListingRequest& request, const
               "run 'shoal cluster raise-version {0}'",
               management::queries_version));
   }
-  const bool asks_all = query.value().is_ordered() || request.counts() ||
+  const bool asks_all = query.value().is_ordered() || request.counts ||
                         (!request.where.empty() && request.limit <= short_page_entities);
   std::make_shared<PageListing>(host, std::move(query).value(), std::move(done))
       ->list_window(asks_all ? UINT32_MAX : 1);

@@ -2,10 +2,12 @@
 test_model.py has the random queries."""
 
 import json
+import os
 import pathlib
 import shutil
 import tempfile
 import unittest
+import unittest.mock
 
 from devices import (
     CPP,
@@ -52,6 +54,10 @@ def ids(host, kind, **parameters):
 
 
 class Queries(unittest.TestCase):
+    def setUp(self):
+        # `openssl` may not start with the variables that a Python module needs.
+        self.enterContext(unittest.mock.patch.dict(os.environ))
+
     def start(self, application, **host_tables):
         host_tables["journal"] = {"lease": "100ms", **host_tables.get("journal", {})}
         host = self.enterContext(Host(host_tables, 2, accept_modules=True)).start_ready()
@@ -159,7 +165,7 @@ class Queries(unittest.TestCase):
 
     def test_times_in_any_zone_dates_and_uuids_of_python(self):
         environment.activate()
-        source = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "trips.py")
+        source = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "journeys.py")
         source.write_text(TRIPS, encoding="utf-8")
         module = str(environment.pack(source, source.with_suffix(".shoal")))
         host = self.start(tables(module, ["trip"], ["seen", "day"]))
@@ -223,26 +229,27 @@ class Queries(unittest.TestCase):
         code, out, err = host.shoal("entity", "list", "stated", "--where", "delay>0")
         self.assertEqual((1, "d\n"), (code, out), err)
 
-    def test_an_abandoned_index_is_reported_until_a_module_can_read_the_states(self):
+    def test_an_abandoned_index_is_reported_until_enough_states_are_repaired(self):
         module = shutil.copy(CPP[0], self.enterContext(tempfile.TemporaryDirectory()))
         host = self.enterContext(
             Host({**tables(module, ["stated"], shards=1), "journal": {"lease": "100ms"}})
         )
         import_states(host.start_ready(), "stated", {f"d{at}": state_of("cursed") for at in range(1_100)})
 
-        def restart_with(version):
+        def restart():
             self.assertEqual(0, host.stop())
-            shutil.copy(version, module)
+            shutil.copy(CPP[1], module)
             host.start_ready()
 
         def is_reported():
             return "index_abandoned" in host.shoal("why", "--format", "json")[1]
 
-        restart_with(CPP[1])
+        restart()
         host.wait(is_reported, "the abandoned index is reported", every=0.2)
         trailer = page(host, "stated", where="delay=1", count="true")[1]
         self.assertEqual((None, 1_100), (trailer["index"], trailer["errors"]))
-        restart_with(CPP[0])
+        import_states(host, "stated", {f"d{at}": state_of() for at in range(100)})
+        restart()
         wait_indexed(host, "stated")
         self.assertFalse(is_reported())
 

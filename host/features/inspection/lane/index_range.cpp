@@ -78,7 +78,7 @@ std::optional<IndexRange> choose_index(const management::ListingQuery& query,
   for (const Condition& one : query.conditions) {
     if (one.field == range.field) narrow_to(one, entries);
   }
-  entries.is_descending = range.order == same && query.request.is_descending();
+  entries.is_descending = range.order == same && query.request.is_descending;
   if (range.order != same ||
       (query.is_ordered() ? query.from.value.empty() : query.from.shard != shard.value))
     return range;

@@ -52,7 +52,7 @@ void append_description(const ListingQuery& query, EntityScan::Line& line, Listi
 
 ListingPage::Line write_listed(const ListingQuery& query, EntityScan::Line& line) {
   using Kind = EntityScan::Line::Kind;
-  if (query.request.counts())
+  if (query.request.counts)
     return {{}, line.kind == Kind::failed ? 0U : 1U, line.kind == Kind::failed ? 1U : 0U};
   ListingPage::Line written{R"({"id":")" + management::percent_encode(line.at.id) + '"',
                             line.at.row ? 0U : 1U};
@@ -70,7 +70,7 @@ ListingPage::Line write_listed(const ListingQuery& query, EntityScan::Line& line
 
 LaneListing::LaneListing(std::shared_ptr<const ListingQuery> query, TypeNumber type,
                          const std::vector<ShardId>& shards)
-    : query_(std::move(query)), type_(type), hits_(ListingPage::Order{query_->request.is_descending()}) {
+    : query_(std::move(query)), type_(type), hits_(ListingPage::Order{query_->request.is_descending}) {
   for (const ShardId shard : shards) sources_.push_back({shard});
 }
 
@@ -179,8 +179,7 @@ Result<ScanStep> LaneListing::step_scan(LaneContext& ctx) {
       return ScanStep::ended;
     management::ListingRequest request = query_->request;
     scan_limit_ = std::min(2 * scan_limit_, management::page_limit_max);
-    request.limit =
-        request.reads_fields() || request.counts() ? scan_limit_ : request.limit - page_.entities();
+    request.limit = request.reads_fields() || request.counts ? scan_limit_ : request.limit - page_.entities();
     scan_.emplace(std::move(request), *scan_from_);
   }
   SHOAL_TRY(shard, find(ctx, sources_[opened_ - 1]));
@@ -266,7 +265,7 @@ Result<ScanStep> LaneListing::check(Shard& shard, const Turn& turn, std::size_t 
 
 // An unreadable state comes first in any order, since it might belong there.
 Result<void> LaneListing::add(std::size_t source, EntityScan::Line line) {
-  std::string value(1, query_->request.is_descending() ? '\x7f' : '\0');
+  std::string value(1, query_->request.is_descending ? '\x7f' : '\0');
   if (check_description(line) && query_->request.reads_fields()) {
     SHOAL_TRY(match, query_->match(line.text));
     if (!match) return success();

@@ -19,7 +19,7 @@ TEST(ListingPage, AnOrderedPageKnowsOnlyTheEntitiesThatItHas) {
 TEST(ListingPage, APlainRequestHasOnlyTheParametersOfThePreviousRelease) {
   ListingRequest request{.type = "t", .limit = 5};
   EXPECT_EQ(encode_request(endpoints::scan_entities.operation, value_of(request)).target,
-            "/v1/listing/t?states=false&limit=5");
+            "/v1/listing/t?limit=5");
 }
 
 TEST(ListingPage, ASortKeyShowsWhereItEnds) {
