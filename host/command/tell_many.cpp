@@ -193,7 +193,8 @@ class ManyTells {
     if (client_.format == Format::text) return report(fmt::format("entity {}: {}", shown, failure.message));
     std::cout << fmt::format(R"({{"id":"{}","status":{},"error":{}}})", shown, failure.http_status,
                              escaped(management::write_json(management::value_of(failure.message))))
-              << std::endl;
+              << '\n'
+              << std::flush;
   }
   void stop(Error cause) {
     if (!is_stopped_.exchange(true)) cause_ = std::move(cause);

@@ -102,7 +102,7 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
 }
 
-void BlockingRun::note_outcome(const Shard& shard, const BlockingTurn& batch) {
+void BlockingRun::note_outcome(const Shard& shard, const BlockingTurn& batch) const {
   BlockingPort& port = *ctx_.shards.find(shard.type_number())->blocking;
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   if (batch.status == SHOAL_STATUS_RETRY) {
@@ -162,7 +162,7 @@ void BlockingRun::send_next(BlockingPort& port, const EntityRef& ready) {
 }
 
 // Returns false unless the entity's next input needs a batch.
-bool BlockingRun::await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready) {
+bool BlockingRun::await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready) const {
   const auto kind = shard.pool_turns().next_batch(ctx_.turn, ready);
   if (!kind) return false;
   BatchQueue::Group& group = port.batches().add(*kind, ready, ctx_.turn.steady_now_ns());

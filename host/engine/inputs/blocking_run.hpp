@@ -42,10 +42,10 @@ class BlockingRun {
   bool take_turns_back();
   void complete(std::unique_ptr<BlockingTurn> done);
   bool send_turns(BlockingPort& port);
-  void note_outcome(const Shard& shard, const BlockingTurn& batch);
+  void note_outcome(const Shard& shard, const BlockingTurn& batch) const;
   void complete_item();
   void send_next(BlockingPort& port, const EntityRef& ready);
-  bool await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready);
+  bool await_batch(BlockingPort& port, Shard& shard, const EntityRef& ready) const;
   bool send_batch(BlockingPort& port);
   std::size_t fill_batch(BlockingTurn& batch, const BatchKind& kind, const EntityRef& ready,
                          std::size_t bytes);
