@@ -142,12 +142,14 @@ Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const 
 }
 
 // An owner writes records only after it has confirmed that its claim is valid. That claim may have been
-// deleted since, or precede the bookmark.
+// deleted since, or precede the bookmark. If a retry has repeated it, the owner has used the first one.
 bool KafkaChain::has_claim_of(const KafkaHead& records) const {
   const auto found = std::ranges::lower_bound(epochs_, records.epoch, {}, &OwnedEpoch::epoch);
   if (found == epochs_.end()) return false;
   if (found->epoch != records.epoch) return (is_cut_ || is_resumed_) && found == epochs_.begin();
-  return attempts_[static_cast<std::size_t>(found - epochs_.begin())] == records.attempt;
+  const auto attempt = attempts_.begin() + (found - epochs_.begin());
+  const bool has_records = found->first != found->end;
+  return has_records ? *attempt == records.attempt : attempt == std::ranges::find(attempts_, records.attempt);
 }
 
 // With a valid base, the chain has the claim of each later epoch, and each epoch's first message continues

@@ -249,6 +249,8 @@ void KafkaShard::send() {
     // Readers rely on an epoch not beginning with a gap (KafkaChain::disproves_base).
     if (!in_flight_.empty() && committed_ < chain_.epochs().back().first) return;
     Message& message = ready_.front();
+    // A read ends at `submitted_`, so a later checkpoint must not be committed yet.
+    if (phase_ == Phase::owned && message.head.first > submitted_) return;
     const bool has_bookmark =
         phase_ == Phase::owned && (message.bytes.size() >= bookmarked_bytes_min ||
                                    chain_.next_offset()->value % bookmark_interval == 0);

@@ -129,6 +129,7 @@ void KafkaProcess::check_fetched(std::uint32_t number, const LightMark& start) {
 void KafkaProcess::read(std::uint32_t number) {
   Shard& shard = shards_[number];
   ++shard.reads;
+  write_trace("begins to read shard " + std::to_string(number));
   shard.read.first = 0;
   shard.read.has_later_checkpoint = false;
   log_->read(list_shard(number),
@@ -288,6 +289,8 @@ void KafkaProcess::read_chunk(const ReadChunk& chunk) {
 void KafkaProcess::read_end(const ReadEnd& outcome) {
   Shard& shard = shards_[outcome.shard.shard.value];
   --shard.reads;
+  write_trace("has read " + std::to_string(outcome.records) + " records of shard " +
+              std::to_string(outcome.shard.shard.value) + " from " + std::to_string(shard.read.first));
   check_fetched(outcome.shard.shard.value, shard.start);
   if (shard.read.has_later_checkpoint)
     world_.oracles[outcome.shard.shard.value].breach("a read begins before the last checkpoint");

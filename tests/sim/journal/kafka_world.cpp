@@ -9,6 +9,20 @@ namespace {
 constexpr std::uint32_t kafka_processes_max = 8;  // in all
 constexpr std::uint64_t quiet_rounds_max = 10'000;
 
+// Includes the deleted messages.
+void trace_messages(std::ostream& trace, const MemoryKafka& kafka, std::uint32_t shard) {
+  trace << "0   shard " << shard << " begins at " << kafka.low(shard) << "\n";
+  for (std::int64_t offset = 0; offset < kafka.end(shard); ++offset) {
+    const journal::KafkaMessage message = journal::decode_kafka_message(kafka.at(shard, offset)).value();
+    const journal::KafkaHead& head = message.head;
+    trace << "0     offset " << offset << ": kind " << static_cast<int>(head.kind) << ", attempt "
+          << head.attempt << ", decision " << head.decision.coordinator_epoch << "." << head.decision.number
+          << ", epoch " << head.epoch.value << ", " << head.count << " records from " << head.first.value
+          << (message.marks.begins_checkpoint ? ", begins a checkpoint" : "")
+          << (message.marks.ends_checkpoint ? ", ends a checkpoint\n" : "\n");
+  }
+}
+
 }  // namespace
 
 KafkaWorld::KafkaWorld(const KafkaPlan& plan, Chance& chance)
@@ -153,6 +167,7 @@ bool KafkaWorld::opens_copy(KafkaProcess& process, std::uint32_t shard, const Te
   const std::int64_t low = kafka_.low(shard);
   const auto start =
       static_cast<std::int64_t>(chance_.once_in(2) ? 0 : chance_.below(static_cast<std::uint64_t>(low) + 4));
+  if (plan_.trace != nullptr) *plan_.trace << "0   shard " << shard << " is copied to " << start << "\n";
   kafka_.mirror(shard, start);
   const std::int64_t end = kafka_.end(shard);
   process.step(KafkaStep::claim, shard);
@@ -187,6 +202,7 @@ KafkaRun KafkaWorld::run() {
   if (breaches_.empty()) recover();
   KafkaRun run{{}, shared_state_.hash, 0, shared_state_.owners, 0};
   for (std::uint32_t shard = 0; shard < plan_.shards; ++shard) {
+    if (plan_.trace != nullptr) trace_messages(*plan_.trace, kafka_, shard);
     run.known += oracles_[shard].texts_known();
     run.deleted += static_cast<std::uint64_t>(kafka_.low(shard));
   }

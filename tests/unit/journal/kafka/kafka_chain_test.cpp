@@ -35,9 +35,17 @@ class KafkaChainTest : public testing::Test {
     KafkaHead records = head(KafkaMessageKind::records);
     records.epoch = Epoch(epoch);
     records.decision = {1, epoch};
+    records.attempt = epoch;
     records.first = Sequence(first);
     records.count = count;
     return records;
+  }
+  // The claim that `records(epoch, ...)` repeat, at whichever offset it is taken.
+  static KafkaHead claim_of_epoch(std::uint64_t epoch) {
+    KafkaHead claim = records(epoch, 0, 0);
+    claim.kind = KafkaMessageKind::claim;
+    claim.epoch = {};
+    return claim;
   }
   static KafkaMarks begins(std::uint64_t sequence) { return {Sequence(sequence), std::nullopt, false}; }
   static KafkaMarks ends(std::uint64_t begin) { return {std::nullopt, Sequence(begin), false}; }
@@ -45,7 +53,9 @@ class KafkaChainTest : public testing::Test {
   KafkaTaken take(const KafkaHead& message, const KafkaMarks& marks = {}) {
     return take_at(chain_.next_offset().value_or(Offset(0)), message, marks);
   }
-  KafkaTaken take_at(Offset offset, const KafkaHead& message, const KafkaMarks& marks = {}) {
+  // A claim without an attempt gets that of its epoch's records.
+  KafkaTaken take_at(Offset offset, KafkaHead message, const KafkaMarks& marks = {}) {
+    if (message.attempt == 0) message.attempt = epoch_at(offset).value;
     const auto taken = chain_.take(offset, message, marks);
     EXPECT_TRUE(taken) << taken.error().message;
     return taken ? taken.value() : passed;
@@ -166,8 +176,15 @@ TEST_F(KafkaChainTest, RecordsThatDoNotFitTheirOffsetsAreRefused) {
 TEST_F(KafkaChainTest, OnlyClaimsBelowTheFirstCheckpointMayBeMissing) {
   EXPECT_EQ(take_at(Offset(40), records(7, 100), begins(100)), records_hold);
   EXPECT_EQ(take(records(3, 50)), records_void) << "a zombie";
-  EXPECT_EQ(take(claim(8)), claim_holds);
+  EXPECT_EQ(take(claim_of_epoch(42)), claim_holds);
   EXPECT_THAT(refusal(Offset(43), records(42, 101)), HasSubstr("claim at offset 41, which is not there"));
+}
+
+TEST_F(KafkaChainTest, ACopyIsRefusedIfARepeatedClaimHasMovedToTheOffsetOfTheFirst) {
+  EXPECT_EQ(take_at(Offset(40), records(7, 100), begins(100)), records_hold);
+  EXPECT_EQ(take(claim_of_epoch(43)), claim_holds);
+  EXPECT_EQ(take(claim_of_epoch(43)), claim_holds);
+  EXPECT_THAT(refusal(Offset(43), records(43, 101)), HasSubstr("is a copy"));
 }
 
 TEST_F(KafkaChainTest, ForeignRecordsAreSkipped) {
@@ -192,9 +209,7 @@ TEST_F(KafkaChainTest, MessagesBeforeTheFirstCheckpointAreSkippedAfterADeletion)
 
 TEST_F(KafkaChainTest, ALaterEpochRevealsAVoidBase) {
   EXPECT_EQ(take_at(Offset(40), records(3, 50, 2), {Sequence(50), Sequence(50), false}), records_hold);
-  KafkaHead claimed_earlier = records(7, 60);
-  claimed_earlier.attempt = 9;
-  EXPECT_EQ(take(claimed_earlier, begins(60)), records_hold);
+  EXPECT_EQ(take(records(7, 60), begins(60)), records_hold);
   EXPECT_EQ(chain_.base(), Offset(41));
   EXPECT_FALSE(chain_.is_whole());
   EXPECT_EQ(take(claim(43)), claim_holds);
@@ -204,22 +219,16 @@ TEST_F(KafkaChainTest, ALaterEpochRevealsAVoidBase) {
 
 TEST_F(KafkaChainTest, AClaimThatIsRepeatedBehindAVoidBaseDoesNotHideIt) {
   EXPECT_EQ(take_at(Offset(40), records(3, 50), begins(50)), records_hold);
-  EXPECT_EQ(take(claim(7)), claim_holds);
-  KafkaHead fenced = records(7, 60);
-  fenced.owner = OwnerId(7);
-  EXPECT_EQ(take(fenced, begins(60)), passed) << "its claim was at offset 6, and the repetition fences it";
-  EXPECT_EQ(take(claim(44)), passed);
-  KafkaHead valid = records(44, 60);
-  valid.owner = OwnerId(44);
-  EXPECT_EQ(take(valid, begins(60)), records_hold);
+  EXPECT_EQ(take(claim_of_epoch(7)), claim_holds);
+  EXPECT_EQ(take(records(7, 60), begins(60)), passed) << "the repetition has fenced it";
+  EXPECT_EQ(take(claim_of_epoch(44)), passed);
+  EXPECT_EQ(take(records(44, 60), begins(60)), records_hold);
   EXPECT_EQ(chain_.base(), Offset(44));
 }
 
 TEST_F(KafkaChainTest, AWholeLogThatIsCopiedToHigherOffsetsHasNoBase) {
-  KafkaHead after_gap = records(1, 5, 2);
-  after_gap.owner = OwnerId(1);
-  EXPECT_EQ(take_at(Offset(2), claim(1)), passed);
-  EXPECT_EQ(take(after_gap, {Sequence(5), Sequence(5), false}), passed);
+  EXPECT_EQ(take_at(Offset(2), claim_of_epoch(1)), passed);
+  EXPECT_EQ(take(records(1, 5, 2), {Sequence(5), Sequence(5), false}), passed) << "it follows a gap";
   EXPECT_THAT(chain_.check_base().error().message, HasSubstr("a copy with other offsets"));
 }
 
