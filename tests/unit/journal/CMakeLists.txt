@@ -10,7 +10,8 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
                    kafka/kafka_message_test.cpp file/log_property_test.cpp kafka/offset_rule_test.cpp
                    file/posix_storage_test.cpp record_codec_test.cpp file/sector_test.cpp
                    store/store_codec_test.cpp store_mark_test.cpp writer_test.cpp
-                   fragments_test.cpp log_memory_test.cpp kafka/false_base_test.cpp kafka/kafka_damage_test.cpp
+                   fragments_test.cpp log_memory_test.cpp kafka/false_base_test.cpp
+                   kafka/kafka_damage_test.cpp
                    kafka/kafka_bookmark_test.cpp file/file_bookmark_test.cpp kafka/topic_replicas_test.cpp
            THREADED file/log_thread_test.cpp
            LINKS shoal_journal_sim rapidcheck)
