@@ -103,11 +103,12 @@ class Following(unittest.TestCase):
         self.a.wait(lambda: self.a.get(poll_path("blocking", "e0"))[0] == 200, "the reads continue")
 
     def test_followers_are_told_when_the_home_stays_unreachable(self):
-        self.add()
-        stream = self.follow(self.a)
-        stream.reach(1)
-        self.b.kill()  # nobody downs it
-        self.assertEqual(503, self.follow(self.c).status)
+        self.pin("b", "plain")
+        self.a.wait_shards("plain", {"b": 1})
+        stream = self.enterContext(Stream.at(self.a, "plain", "x"))
+        stream.reach(None)
+        self.b.kill()  # nobody downs it, so a shard without a log stays there
+        self.assertEqual(503, self.enterContext(Stream.at(self.c, "plain", "x")).status)
         name, problem = stream.event()
         self.assertEqual(("error", 503), (name, problem["status"]))
         self.assertIsNone(stream.event())
