@@ -137,6 +137,8 @@ void KafkaShard::count_scanned(std::size_t bytes) {
 // A bookmark describes only committed messages, so it holds even if the message beside it is void.
 void KafkaShard::take_for_skip() {
   unverified_ = KafkaChain::resume(journal_, shard_, shared_.topics.fetched_bookmark());
+  // In a copy with other offsets, a repetition of a claim could pass for the anchor.
+  if (unverified_ && epoch_at(unverified_->anchor()) == unverified_->owner()->epoch) unverified_.reset();
   if (!unverified_) return;
   if (unverified_->owner()->epoch > request_.oldest_needed) return fetch_without_bookmark();
   seeks_bookmark_ = false;

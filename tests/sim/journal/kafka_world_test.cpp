@@ -92,6 +92,7 @@ TEST(KafkaWorld, HoldsWhereItOnceBroke) {
            run_kafka_seed_with_skips(1499),       // likewise
            run_kafka_seed_with_bookmarks(1943),   // a copy at higher offsets began at a void checkpoint
            run_kafka_seed(3677, KafkaBug::none),  // a copy had a repeated claim at the original one's offset
+           run_kafka_seed_with_skips(3062),       // and a claim took it for a bookmark's anchor
            run_kafka_seed(7751, KafkaBug::none),  // a checkpoint that was not submitted emptied a read
            run_kafka_seed_with_readers(22103),    // a standby ended its scan before a void base was disproved
        })
