@@ -22,6 +22,7 @@ namespace {
 using namespace std::chrono_literals;
 using Outcome = ClientSocket::Outcome;
 using Standing = EventLoop::Standing;
+using StreamTick = std::chrono::duration<std::int64_t, std::ratio<1, 50>>;
 
 // For the handshake and the first request together, so that a silent stranger is gone within 10 s.
 constexpr std::chrono::milliseconds stranger_timeout = 9s;
@@ -318,7 +319,8 @@ void Connection::written() {
   if (state_ == State::streaming && stream_) {
     output_.shrink_to_fit();  // streams are many, and mostly silent
     input_.shrink_to_fit();
-    set_deadline(Clock::now() + poll_interval());
+    // Streams that share their deadlines also share the system calls of the loop's timer.
+    set_deadline(std::chrono::floor<StreamTick>(Clock::now() + poll_interval()));
     if (subscription_ && !awaits_change_) await_change();
     return;
   }
@@ -338,7 +340,8 @@ void Connection::poll_stream() {
   if (!text || (subscription_ && !subscription_->is_allowed())) return linger();
   stream_silence_ += poll_interval();
   output_ = text->empty() && stream_silence_ >= stream_silence_max ? ":\n\n" : std::move(*text);
-  if (!output_.empty()) stream_silence_ = 0ms;
+  if (output_.empty()) return written();
+  stream_silence_ = 0ms;
   set_deadline(Clock::now() + server_.options.request_timeout);
   write();
 }
