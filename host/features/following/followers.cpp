@@ -110,7 +110,7 @@ void Followers::stop() {
 void Followers::post(std::function<void()> task, Urgency urgency) {
   std::unique_lock lock(mutex_);
   tasks_.push_back(std::move(task));
-  const bool wakes = urgency == Urgency::now || !looks_again_;
+  const bool wakes = urgency == Urgency::now || !polls_again_;
   lock.unlock();
   if (wakes) alarm_.ring();
 }
@@ -120,7 +120,7 @@ void Followers::run() {
   while (!alarm_.is_stopping()) {
     std::unique_lock lock(mutex_);
     const auto tasks = std::exchange(tasks_, {});
-    looks_again_ = !tasks.empty();
+    polls_again_ = !tasks.empty();
     lock.unlock();
     for (const auto& task : tasks) task();
     const Clock::time_point now = Clock::now();

@@ -96,7 +96,7 @@ class Followers {
   std::multiset<std::string> served_;  // the types of the pending reads of other members
   std::mutex mutex_;                   // guards the next two members
   std::vector<std::function<void()>> tasks_;
-  bool looks_again_ = false;  // the thread takes the tasks soon, even if it is not woken
+  bool polls_again_ = false;  // the thread takes the tasks soon, even if it is not woken
   base::Alarm alarm_;
   std::thread thread_;  // declared last, because it uses all the other fields
 };
