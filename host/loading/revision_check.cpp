@@ -202,8 +202,9 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
     if (count) partitions += source.partitions.empty() ? count.value() : source.partitions.size();
   }
   if (partitions > 0 && differs(current, revision().document, Document::Kind::source, source.name)) {
-    verdict.sources[source.name] =
-        fmt::format("{} partition{}, from {}", partitions, partitions == 1 ? "" : "s", start_text(source));
+    verdict.sources[source.name] = fmt::format(
+        "{} partition{}, from {}{}", partitions, partitions == 1 ? "" : "s",
+        source.start_offsets.empty() ? "" : "start_offsets, and the others from ", start_text(source));
   }
   return success();
 }

@@ -30,6 +30,7 @@ class SharedGroup(HostCase):
         topics.create(self.bootstrap, {"in": 2})
         second = self.start({"kafka": {"bootstrap_servers": self.bootstrap}})
         self.assertNotIn("another cluster", self.plan(second, self.tables()))
+        self.assertIn("from start_offsets", self.plan(second, self.tables(start_offsets=["in/0=0"])))
         first = self.start(self.tables())
         load = self.make_load("in")
         second.wait(lambda: IN_USE in self.plan(second, self.tables()), "the plan warns", every=0.2)
