@@ -75,7 +75,7 @@ TEST(KafkaWorld, ClaimsThatSkipTheirScanChangeNoResult) {
     return;
   }
   std::uint64_t skipped = 0;
-  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 4)) {
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 2)) {
     const KafkaRun run = run_kafka_seed_with_skips(seed);
     ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
     skipped += run.skipped;
