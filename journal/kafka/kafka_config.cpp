@@ -106,7 +106,12 @@ KafkaLogLevel kafka_log_level(int level, std::string_view facility, std::string_
   // It is never destroyed, because librdkafka's threads may still log while the process exits.
   static auto* const failures = new RepeatedFailures;
   const bool is_failure = level < LOG_DEBUG && facility == "FAIL";
-  if (is_failure && failures->is_repeated(text, std::chrono::steady_clock::now()))
+  // A connection that closes during a login cancels that request, which librdkafka reports as a second
+  // failure of "authentication". The client itself may have closed it, and any other cause is already in the
+  // log.
+  const bool is_echo = text.find("Broker transport failure") != std::string_view::npos &&
+                       text.find("in state DOWN") != std::string_view::npos;
+  if (is_failure && (is_echo || failures->is_repeated(text, std::chrono::steady_clock::now())))
     return KafkaLogLevel::debug;
   if (level <= LOG_ERR) return KafkaLogLevel::error;
   if (level == LOG_WARNING) return KafkaLogLevel::warning;

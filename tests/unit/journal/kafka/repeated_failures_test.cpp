@@ -33,5 +33,14 @@ TEST(RepeatedFailures, OnlyARepeatedConnectionFailureBecomesADebugLine) {
   EXPECT_EQ(kafka_log_level(LOG_ERR, "TXNERR", "a: refused"), KafkaLogLevel::error);
 }
 
+TEST(RepeatedFailures, ALoginThatAClosedConnectionCancelsIsNoError) {
+  const std::string login = "b: SASL authentication error: ";
+  const char* cancelled =
+      "SaslAuthenticateRequest failed: Local: Broker transport failure (after 0ms in state DOWN)";
+  EXPECT_EQ(kafka_log_level(LOG_ERR, "FAIL", login + cancelled), KafkaLogLevel::debug);
+  EXPECT_EQ(kafka_log_level(LOG_ERR, "FAIL", login + "Authentication failed (after 3ms in state AUTH_REQ)"),
+            KafkaLogLevel::error);
+}
+
 }  // namespace
 }  // namespace shoal::journal
