@@ -48,13 +48,6 @@ std::vector<std::string> ids_of_lines(std::string_view lines) {
   return ids;
 }
 
-// `shoal tell --ids` would take a line with a separator for a table's row.
-std::string as_one_column(std::string_view encoded_id) {
-  std::string text;
-  for (const char one : encoded_id) text += one == ',' ? "%2C" : one == ';' ? "%3B" : std::string(1, one);
-  return text;
-}
-
 Error unreadable_states(std::uint64_t count) {
   return error(
       ErrorCode::failed,
@@ -73,7 +66,7 @@ Exit list_all_entities(const Client& client, ListingOptions request) {
     const management::ListingTrailer& trailer = page.trailer;
     if (is_json) std::cout << page.lines;
     for (const std::string& id : ids_of_lines(is_json ? std::string_view() : page.lines))
-      std::cout << printable(as_one_column(id)) << '\n';
+      std::cout << printable(id) << '\n';
     if (!std::cout.flush())
       return error(ErrorCode::failed, "the listing is incomplete, because its output cannot be written");
     request.cursor = trailer.next;

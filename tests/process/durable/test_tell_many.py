@@ -53,11 +53,10 @@ class TellMany(unittest.TestCase):
         nobody = self.tell("--where", "sum<0", "add", ONE, "--yes")
         self.assertEqual((0, "0 told, 0 failed, 0 unconfirmed\n"), nobody[:2])
 
-    def test_the_output_of_a_listing_is_a_file_of_ids(self):
-        self.assertEqual(0, self.tell("a,b;c", "add", ONE)[0])
-        listed = self.host.shoal("entity", "list", "register")[1]
-        self.assertEqual(0, self.tell_file(listed.encode(), "add", ONE, "--yes")[0])
-        self.assertEqual({"a,b;c": 2}, self.sums())
+    def test_an_id_with_separators_is_told_as_advised(self):
+        advised = re.search(r"write it as (\S+)", self.tell_file(b"a,b;c", "add", ONE, "--yes")[2])[1]
+        self.assertEqual(0, self.tell_file(advised.encode(), "add", ONE, "--yes")[0])
+        self.assertEqual({"a,b;c": 1}, self.sums())
 
     def test_bad_input_sends_nothing(self):
         for content, cause in (

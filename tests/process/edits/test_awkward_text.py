@@ -12,6 +12,7 @@ import sys
 import tempfile
 import unittest
 import urllib.parse
+import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
 
@@ -41,6 +42,7 @@ COMMANDS = {
     *(f"dead-letters {verb}" for verb in ("list", "show", "replay", "discard")),
 }
 ROUTES = {"", "/ask", "/tell", "/rows", "/history", "/park", "/unpark", "/turns", "/set", "/shard"}
+ROUTES |= {"/states", "/states/next"}
 
 
 def segment(text: str) -> str:
@@ -147,6 +149,10 @@ class AwkwardText(unittest.TestCase):
                 return ids
             query["cursor"] = trailer["next"]
 
+    def first_event(self, path: str) -> dict:
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.host.port}{path}", timeout=120) as stream:
+            return json.loads(next(line for line in stream if line.startswith(b"data:"))[5:])
+
     def test_routes(self) -> None:
         self.start_cluster()
         add = {"amount": 1, "then": ""}
@@ -159,8 +165,9 @@ class AwkwardText(unittest.TestCase):
                 self.assertEqual(
                     100 * at + 3, self.document("POST", f"/v1/call/stated/{segment(one)}/add", add)
                 )
-                for route in ("", "/rows", "/history"):
+                for route in ("", "/rows", "/history", "/states/next?etag=none"):
                     self.assertEqual(shown(one), self.document("GET", path + route)["id"])
+                self.assertEqual(shown(one), self.first_event(f"{path}/states")["id"])
                 self.document("GET", f"{path}/turns")
                 self.document("GET", f"{path}/shard")
                 self.document("POST", f"{path}/park", {})
