@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -31,7 +32,7 @@ std::string key_of_number(long double number) {
   const double nearest = number == 0 ? 0.0 : static_cast<double>(number);
   const auto bits = std::bit_cast<std::uint64_t>(nearest);
   const std::uint64_t ordered = nearest < 0 ? ~bits : bits | std::uint64_t{1} << 63;
-  const auto rest = static_cast<unsigned>(number - nearest + 0x8000);
+  const auto rest = static_cast<unsigned>((number == nearest ? 0 : number - nearest) + 0x8000);
   std::string key = key_of_kind(ValueKind::number);
   for (int shift = 56; shift >= 0; shift -= 8) key.push_back(static_cast<char>(ordered >> shift));
   return key.append({static_cast<char>(rest >> 8), static_cast<char>(rest)});
@@ -63,7 +64,7 @@ bool is_date_text(std::string_view text) {
   return text.size() == date_bytes && shoal::detail::IsoTimeParser::parse(text);
 }
 
-std::string value_key(std::string_view json) {
+std::string value_key(std::string_view json, ValueKind declared) {
   using Kind = shoal::detail::Token::Kind;
   shoal::detail::JsonParser parser(json.empty() ? "null" : json);
   switch (const shoal::detail::Token token = parser.next(); token.kind) {
@@ -78,6 +79,8 @@ std::string value_key(std::string_view json) {
     case Kind::real:
       return key_of_number(token.real);
     case Kind::text:
+      if (declared == ValueKind::number && token.text.ends_with("Infinity"))
+        return key_of_number(token.text.starts_with('-') ? -HUGE_VALL : HUGE_VALL);
       return key_of_string(token.text);
     default:
       return key_of_kind(ValueKind::composite);

@@ -15,7 +15,8 @@ namespace shoal::management {
 enum class ValueKind : char { null = 1, boolean, number, string, composite };
 
 // An empty text stands for a missing field, which counts as null. Requires: any other is a valid JSON value.
-std::string value_key(std::string_view json);
+// JSON has no infinities, so a field that is `declared` as a number may have them as text.
+std::string value_key(std::string_view json, ValueKind declared = ValueKind::null);
 inline ValueKind kind_of_key(std::string_view key) { return static_cast<ValueKind>(key.front()); }
 // Returns the key by which a value is sorted and indexed. Only the start of a long string counts.
 std::string sort_key(std::string key);

@@ -70,10 +70,14 @@ Result<std::optional<std::string>> ListingQuery::match(std::string_view state) c
     for (const std::string& field : request.fields) SHOAL_TRYV(check_against(state, field, nullptr));
     if (is_ordered()) SHOAL_TRYV(check_against(state, request.order, nullptr));
   }
+  const auto key_of = [&](const std::string& field) {
+    const auto kind = declared.find(field);
+    return value_key(find_json(state, field), kind == declared.end() ? ValueKind::null : kind->second);
+  };
   for (const Condition& condition : conditions) {
-    if (!condition.accepts(value_key(find_json(state, condition.field)))) return std::nullopt;
+    if (!condition.accepts(key_of(condition.field))) return std::nullopt;
   }
-  return std::optional(is_ordered() ? sort_key(value_key(find_json(state, request.order))) : std::string());
+  return std::optional(is_ordered() ? sort_key(key_of(request.order)) : std::string());
 }
 
 std::string ListingQuery::select(std::string_view state) const {

@@ -27,7 +27,8 @@ struct ListingQuery {
   ListingRequest request;
   ListingCursor from{};
   std::vector<Condition> conditions{};
-  bool is_unchecked = false;  // the module does not declare the state's fields
+  std::map<std::string, ValueKind> declared{};  // of the compared fields
+  bool is_unchecked = false;                    // the module does not declare the state's fields
 };
 
 // Fails with `invalid_argument`.

@@ -86,6 +86,11 @@ Result<void> check_field(const EntityType& type, std::string_view path, FieldUse
   return success();
 }
 
+ValueKind declared_kind(const EntityType& type, std::string_view path) {
+  const auto field = find_declared(type, path, FieldUse::shown);
+  return field && field.value().shape != nullptr ? kind_of_shape(*field.value().shape) : ValueKind::null;
+}
+
 Result<void> check_condition(const EntityType& type, const management::Condition& condition) {
   const ValueKind given = management::kind_of_key(condition.key);
   const bool is_null = given == ValueKind::null;

@@ -16,5 +16,7 @@ enum class FieldUse : std::uint8_t { shown, compared };
 Result<void> check_field(const EntityType& type, std::string_view path, FieldUse use);
 // Also checks that the field can have the condition's value.
 Result<void> check_condition(const EntityType& type, const management::Condition& condition);
+// Returns `null` unless the type declares the field, and what its values are.
+management::ValueKind declared_kind(const EntityType& type, std::string_view path);
 
 }  // namespace shoal::modules

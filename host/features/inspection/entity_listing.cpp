@@ -112,8 +112,14 @@ Result<ListingQuery> prepare_query(const HostParts& host, management::ListingReq
   const auto rollout = type->rollout->current();
   if (!query.request.reads_fields() || !rollout->old_type) return query;
   query.is_unchecked = rollout->old_type->state_shape() == nullptr;
-  if (!rollout->new_type || !check_query_fields(*rollout->new_type, query))
-    SHOAL_TRYV(check_query_fields(*rollout->old_type, query));
+  const bool fits_new = rollout->new_type && check_query_fields(*rollout->new_type, query);
+  const modules::EntityType& asked = fits_new ? *rollout->new_type : *rollout->old_type;
+  SHOAL_TRYV(check_query_fields(asked, query));
+  const auto declare = [&](const std::string& field) {
+    query.declared[field] = modules::declared_kind(asked, field);
+  };
+  for (const management::Condition& one : query.conditions) declare(one.field);
+  if (query.is_ordered()) declare(query.request.order);
   return query;
 }
 

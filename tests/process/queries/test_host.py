@@ -42,6 +42,9 @@ class Trip(shoal.Entity):
     day: datetime.date | None = None
     ticket: uuid.UUID | None = None
     fare: decimal.Decimal | None = None
+    km: float = 0.0
+    kg: float = 0.0
+    make: str = ""
 
     @shoal.handler
     def cancel(self, ctx: shoal.Context) -> None:
@@ -168,15 +171,22 @@ class Queries(unittest.TestCase):
         source = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "journeys.py")
         source.write_text(TRIPS, encoding="utf-8")
         module = str(environment.pack(source, source.with_suffix(".shoal")))
-        host = self.start(tables(module, ["trip"], ["seen", "day"]))
+        host = self.start(tables(module, ["trip"], ["seen", "day", "km"]))
         ticket = "123e4567-e89b-12d3-a456-426614174000"
         trips = {
             "a": {"seen": "2026-06-01T13:00:00+02:00", "day": "2026-02-01", "ticket": ticket},
             "b": {"seen": "2026-06-01T12:30:00Z", "day": "2026-10-01"},
         }
+        trips["a"] |= {"km": "-Infinity", "kg": "-Infinity", "make": "Infinity"}
+        trips["b"] |= {"km": "Infinity", "kg": "Infinity"}
         import_states(host, "trip", trips)
         wait_indexed(host, "trip", "seen")
-        self.assertEqual(["a", "b"], ids(host, "trip", order="seen"))
+        for field in ("seen", "km", "kg"):
+            self.assertEqual(["a", "b"], ids(host, "trip", order=field))
+        for field in ("km", "kg"):  # with and without an index
+            self.assertEqual(["a"], ids(host, "trip", where=f"{field}<0"))
+            self.assertEqual(["b"], ids(host, "trip", where=f"{field}>1e300"))
+        self.assertEqual(["a"], ids(host, "trip", where="make=Infinity"))
         for where in (
             "seen=2026-06-01T11:00:00Z",
             "seen<2026-06-01T12:00:00+00:00",

@@ -8,6 +8,7 @@
 #include "host/engine/shard_tables/row_keys.hpp"
 #include "host/features/inspection/lane/entity_scan.hpp"
 #include "host/features/inspection/lane/index_range.hpp"
+#include "host/modules/state_fields.hpp"
 
 namespace shoal::engine {
 
@@ -141,8 +142,10 @@ void ShardIndex::update(Shard& shard, const TypePolicy& policy, const EntityRead
   std::size_t offset = 0;
   for (const std::string& field : policy.indexes) {
     const std::string_view former = offset < before.size() ? next_listed_id(before, offset) : "";
+    const auto kind = modules::declared_kind(shard.generations().old_type(), field);
     const std::string value =
-        line ? management::sort_key(management::value_key(management::find_json(line->text, field))) : "";
+        line ? management::sort_key(management::value_key(management::find_json(line->text, field), kind))
+             : "";
     if (line) append_listed_id(value, values);
     if (value == former) continue;
     if (!former.empty()) put(index_entry_key(field, former, at));
