@@ -4,7 +4,7 @@ if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL CMAKE_SOURCE_DIR)
   add_subdirectory(sdk)
   return()
 endif()
-project(shoal VERSION 0.3.0 LANGUAGES C CXX)
+project(shoal VERSION 0.4.0 LANGUAGES C CXX)
 
 set(CMAKE_C_STANDARD 11)
 # Debian 12's clang 14 miscompiles C++23's `if consteval`, which makes std::string a thousand times slower.

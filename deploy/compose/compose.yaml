@@ -2,7 +2,7 @@
 name: shoal
 
 x-container: &container
-  image: ${SHOAL_IMAGE:-localhost/shoal:0.3.0}
+  image: ${SHOAL_IMAGE:-localhost/shoal:0.4.0}
   read_only: true
   tmpfs: ["/tmp:exec,mode=1777"]  # `shoal module check` loads a copy from there
 
