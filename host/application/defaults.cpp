@@ -39,15 +39,14 @@ bool may_be_provided(const Basis& basis, const Document& next, const Discovery& 
   });
 }
 
-// The source's partitions would be held, because its group is ahead of the type's new log.
+// The source's group is ahead of the type's new log. Its `start` does not help, because a reopened source
+// resumes where it has stopped.
 const Element* find_source_ahead(const Document& newest, const Document& next, const std::string& type) {
   const auto found = std::ranges::find_if(next.elements, [&](const Element& source) {
     const Element* before = source.kind == Kind::source ? newest.find(Kind::source, source.name) : nullptr;
     if (before == nullptr || type_of(*before) != type || type_of(source) != type) return false;
-    const std::string start = text_of(source, "start");
     return text_of(source, "offsets") == "group" && text_of(source, "lost_journal") == "hold" &&
-           value_of(source, "group") == value_of(*before, "group") &&
-           (start == "committed" || start == "latest");
+           value_of(source, "group") == value_of(*before, "group");
   });
   return found == next.elements.end() ? nullptr : &*found;
 }
@@ -73,8 +72,9 @@ Result<std::string> durability_for(const Basis& basis, const Document& needed, c
   if (source != nullptr && implied->has_state && durable_table(newest, type) == nullptr) {
     return error(ErrorCode::refused,
                  R"(type {0} becomes durable, but its states would lack the records that source '{1}' has )"
-                 R"(read: give that source start = "earliest" to read them again, or lost_journal = )"
-                 R"("continue" to go on with empty states; or add durability = "none" to [types.{0}])",
+                 R"(read: add durability = "none" to [types.{0}], or give that source lost_journal = )"
+                 R"("continue" to go on with empty states. To rebuild them afterwards, pause the source, )"
+                 "run 'shoal source seek {1} --to earliest --reset-state --yes', and resume it",
                  type, source->name);
   }
   return '"' + implied->durability + '"';

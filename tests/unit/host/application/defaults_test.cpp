@@ -249,6 +249,7 @@ TEST_F(DefaultsTest, OnlyAFileChangesStateToEvents) {
 TEST_F(DefaultsTest, AStateThatWouldLackRecordsNeedsAChoice) {
   ASSERT_EQ(apply("[types.car]\ndurability = 'none'\n" + source_), "");
   EXPECT_THAT(apply(source_), testing::HasSubstr("lost_journal = \"continue\""));
+  EXPECT_THAT(apply(source_ + "start = 'earliest'\n"), testing::HasSubstr("--to earliest --reset-state"));
   ASSERT_EQ(apply(source_ + "lost_journal = 'continue'\n"), "");
   EXPECT_EQ(durability(), "state");
 }
