@@ -33,7 +33,8 @@ std::deque<KafkaPlace> KafkaTail::logs_behind() {
       log.end = found_.ends.at(shard);
       const Offset next = log.chain.next_offset().value_or(Offset(0));
       if (next > log.end) note_failure(log, "its topic was recreated or has lost acknowledged writes");
-      if (next < log.end || (next == log.end && !log.chain.is_whole())) behind.push_back(place);
+      const bool is_final = log.chain.is_whole() && next >= log.final_at;
+      if (next < log.end || (next == log.end && !is_final)) behind.push_back(place);
     }
   }
   return behind;
@@ -64,6 +65,7 @@ void KafkaTail::fetched(KafkaPlace place, Offset offset, std::string_view bytes)
     return fetch_failed(place, fmt::format("the log up to offset {} has been deleted", log.end.value));
   const Result<KafkaMessage> message = decode_kafka_message(bytes);
   if (!message) return fetch_failed(place, message.error().message);
+  if (offset != log.chain.next_offset().value_or(Offset(0))) log.final_at = topics_->end_of(place);
   const Result<KafkaTaken> taken = log.chain.take(offset, message.value().head, message.value().marks);
   if (!taken) return fetch_failed(place, taken.error().message);
   if (log.chain.base() == offset) {
@@ -88,6 +90,8 @@ void KafkaTail::fetched_all(KafkaPlace place) {
   } else if (!log.chain.is_whole()) {
     note_failure(log, fmt::format("its beginning has been deleted, and no checkpoint ends before offset {}",
                                   log.end.value));
+  } else if (next < log.final_at) {
+    note_failure(log, fmt::format("its beginning may have been deleted since it ended at {}", log.end.value));
   }
 }
 
@@ -96,6 +100,7 @@ void KafkaTail::fetch_failed(KafkaPlace place, const std::string& message) {
   Log& log = logs_.at(place);
   end_fetch(place);
   log.chain = KafkaChain(log.journal, log.shard);
+  log.final_at = {};
   note_failure(log, message);
 }
 

@@ -50,6 +50,8 @@ class KafkaTail final : public JournalTail, private KafkaEvents {
     JournalId journal;
     KafkaChain chain;
     Offset end{0};
+    // The partition's end when the fetch met a deletion. The chain's base may be void until it has got there.
+    Offset final_at{0};
     // The first message that is left may have records before its checkpoint, which are skipped.
     bool awaits_checkpoint = false;
   };

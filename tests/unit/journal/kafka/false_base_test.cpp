@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "journal/kafka/kafka_tail.hpp"
 #include "tests/unit/journal/kafka/kafka_side.hpp"
 
 namespace shoal::journal {
@@ -60,6 +61,39 @@ TEST(FalseBase, AFollowerScansBeyondAnEndThatIsOlderThanADeletion) {
     if (!followed->records.empty()) epochs.push_back(header_of(followed->records)->epoch);
   }
   EXPECT_THAT(epochs, testing::ElementsAre(owner.claims.at(0).epoch));
+}
+
+TEST(FalseBase, ATailTrustsNoEndThatIsOlderThanADeletion) {
+  sim::MemoryKafka kafka(1);
+  kafka_side::KafkaSide fenced(kafka, 1);
+  kafka_side::KafkaSide owner(kafka, 2);
+  fenced.claim();
+  owner.claim();
+  const std::int64_t void_checkpoint = kafka.end(0);
+  fenced.checkpoint();
+  fenced.settle();
+  KafkaTailOptions options;
+  options.find_ends = [&]() -> Result<KafkaJournalEnds> {
+    return KafkaJournalEnds{{{"list", 1}}, {{"list", *owner.journal}}, {{owner.shard, Offset(kafka.end(0))}}};
+  };
+  options.wait = [](std::size_t) -> Result<void> { return success(); };
+  kafka_side::NoChance chance;
+  KafkaTail tail(std::make_unique<sim::MemoryClient>(kafka, chance, false), options);
+  struct Epochs final : TailSink {
+    void begin(const std::string&, LogShard) override { seen.clear(); }
+    void record(LogShard, std::string_view bytes) override { seen.push_back(header_of(bytes)->epoch); }
+
+    std::vector<Epoch> seen;
+  } epochs;
+  ASSERT_TRUE(tail.find_ends());
+  owner.checkpoint();
+  owner.settle();
+  kafka.undelete_from(0, void_checkpoint);
+  EXPECT_FALSE(tail.read(epochs)) << "the copy has only the fenced owner's checkpoint";
+
+  ASSERT_TRUE(tail.find_ends());
+  ASSERT_TRUE(tail.read(epochs));
+  EXPECT_EQ(epochs.seen, std::vector(2, owner.claims.at(0).epoch));
 }
 
 }  // namespace
