@@ -161,38 +161,21 @@ Result<void> check_extent(const OpenJournal& opened, const journal::LogMemory& m
 }
 
 // A data directory that the user has not named may belong to a host of another journal.
-Result<std::vector<std::filesystem::path>> memory_files(const JournalOptions& request) {
-  std::vector<std::filesystem::path> files;
-  std::error_code failure;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(control::memories_directory(request.directory), failure)) {
-    if (entry.path().extension() == ".memory") files.push_back(entry.path());
-  }
-  const bool is_named = !request.data_directory.empty();
-  const auto file = control::memory_file(is_named ? request.data_directory : request.directory / "..");
-  journal::LogMemory ignored;
-  const auto known = control::read_journal_memory(file, ignored);
-  if (is_named && known && known.value().place.empty())
-    return error(ErrorCode::not_found, "{} remembers no journal: name a host's node.data_dir",
-                 request.data_directory.string());
-  if (is_named || (known && std::filesystem::equivalent(known.value().place, request.directory, failure)))
-    files.insert(files.begin(), file);
-  return files;
-}
-
-// Each memory is filtered by the consents for its own cluster.
 Result<void> read_memory(const JournalOptions& request, const OpenJournal& opened,
                          journal::LogMemory& memory) {
-  SHOAL_TRY(files, memory_files(request));
-  SHOAL_TRY(notes, journal::read_notes(*opened.storage));
-  for (const std::filesystem::path& file : files) {
-    journal::LogMemory of_host;
-    const auto known = control::read_journal_memory(file, of_host);
-    if (!known) return error(ErrorCode::refused, known.error().message);
-    control::apply_notes(notes, known.value().cluster, of_host);
-    memory.merge(of_host.encode());
+  const bool is_named = !request.data_directory.empty();
+  auto files = control::memory_files(request.directory.string(),
+                                     is_named ? request.data_directory : request.directory / "..");
+  if (is_named) {
+    files.insert(files.begin(), control::memory_file(request.data_directory));
+    journal::LogMemory ignored;
+    if (const auto known = control::read_journal_memory(files.front(), ignored);
+        known && known.value().place.empty())
+      return error(ErrorCode::not_found, "{} remembers no journal: name a host's node.data_dir",
+                   request.data_directory.string());
   }
-  return success();
+  SHOAL_TRY(notes, journal::read_notes(*opened.storage));
+  return control::read_memories(files, notes, memory);
 }
 
 // The memory is read before the logs, since a host may be running.

@@ -244,6 +244,8 @@ class FileJournal final : public Journal {
 
   Result<journal::LogWriters> known_logs() const override { return logs_in(directory_); }
 
+  Result<JournalMemory::Found> find() override { return find_journal(directory_); }
+
   Result<std::unique_ptr<journal::JournalTail>> open_tail() override {
     SHOAL_TRY(exists, open_storage());
     if (!exists) return error(ErrorCode::not_found, "{}: there is no such directory", directory_.string());

@@ -15,11 +15,11 @@
 #include "host/config/memory_budget.hpp"
 #include "host/storage/abandoned_logs.hpp"
 #include "host/storage/application_logs.hpp"
+#include "host/storage/journal_memory.hpp"
 #include "journal/journal_tail.hpp"
 
 namespace shoal::control {
 
-class JournalMemory;
 class ShardLogs;
 
 // An entity type's log, as this host would write it.
@@ -71,7 +71,10 @@ class Journal {
 
   // --- For commands. This object must outlive the results. ---
 
-  // Fails with not_found if there is no journal, and with `refused` if an import into it has not finished.
+  // Returns what the hosts' memories are compared with.
+  virtual Result<JournalMemory::Found> find() = 0;
+  // Fails with not_found if there is no journal, and with `refused` if an import into it has not finished,
+  // or a log's topic is lost.
   virtual Result<std::unique_ptr<journal::JournalTail>> open_tail() = 0;
   // Fails with `refused` unless the journal is empty, or holds an unfinished import with the same id. Changes
   // nothing.

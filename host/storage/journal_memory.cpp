@@ -50,6 +50,33 @@ void apply_notes(const journal::Notes& notes, const std::string& cluster, journa
   logs.forget(std::move(accepted));
 }
 
+std::vector<std::filesystem::path> memory_files(const std::string& place,
+                                                const std::filesystem::path& data_directory) {
+  std::vector<std::filesystem::path> files;
+  std::error_code failure;
+  journal::LogMemory ignored;
+  const auto known = read_journal_memory(memory_file(data_directory), ignored);
+  if (known &&
+      (known.value().place == place || std::filesystem::equivalent(known.value().place, place, failure)))
+    files.push_back(memory_file(data_directory));
+  for (const auto& entry : std::filesystem::directory_iterator(memories_directory(place), failure)) {
+    if (entry.path().extension() == ".memory") files.push_back(entry.path());
+  }
+  return files;
+}
+
+Result<void> read_memories(const std::vector<std::filesystem::path>& files, const journal::Notes& notes,
+                           journal::LogMemory& logs) {
+  for (const std::filesystem::path& file : files) {
+    journal::LogMemory of_host;
+    const auto known = read_journal_memory(file, of_host);
+    if (!known) return error(ErrorCode::refused, known.error().message);
+    apply_notes(notes, known.value().cluster, of_host);
+    logs.merge(of_host.encode());
+  }
+  return success();
+}
+
 JournalMemory::JournalMemory(std::filesystem::path data_directory, std::string cluster)
     : data_directory_(std::move(data_directory)), cluster_(std::move(cluster)) {
   writer_.run([this] {

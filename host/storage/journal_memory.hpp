@@ -9,6 +9,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cluster/version.hpp"
 #include "host/base/worker.hpp"
@@ -30,10 +31,17 @@ std::filesystem::path memories_directory(const std::filesystem::path& journal_di
 Result<RememberedJournal> read_journal_memory(const std::filesystem::path& file, journal::LogMemory& logs);
 // Forgets what the notes accept as lost for that cluster.
 void apply_notes(const journal::Notes& notes, const std::string& cluster, journal::LogMemory& logs);
+// Returns the files in `memories_directory`, if `place` is a file journal. They follow the data directory's
+// memory, unless that is of another journal.
+std::vector<std::filesystem::path> memory_files(const std::string& place,
+                                                const std::filesystem::path& data_directory);
+// Adds each file's memory to `logs`, except for what the notes accept as lost for that file's cluster.
+Result<void> read_memories(const std::vector<std::filesystem::path>& files, const journal::Notes& notes,
+                           journal::LogMemory& logs);
 
 class JournalMemory {
  public:
-  // A journal that a host is about to use.
+  // A journal that is about to be used.
   struct Found {
     std::string place;  // for messages; one line
     journal::Notes notes;

@@ -141,8 +141,22 @@ class KafkaJournal final : public Journal {
         type.name, directory.string());
   }
 
+  Result<JournalMemory::Found> find() override {
+    return find_topics(journal_client(config_), *admin_, timeout_);
+  }
+
   Result<std::unique_ptr<journal::JournalTail>> open_tail() override {
+    SHOAL_TRY(catalog, admin_->catalog(timeout_));
     SHOAL_TRY(found, find_ends());
+    for (const auto& [log, entry] : catalog) {
+      const auto topic = found.journals.find(log);
+      if (!journal::holds_user_data(log) || (topic != found.journals.end() && topic->second == entry.journal))
+        continue;
+      return error(ErrorCode::refused,
+                   "{} was deleted or recreated, so its log is lost: restore a backup, or accept the loss "
+                   "with 'shoal journal delete {} --config FILE --yes'",
+                   place_of(log), log);
+    }
     if (found.types.empty()) {
       return error(
           ErrorCode::not_found,

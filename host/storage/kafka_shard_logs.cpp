@@ -40,22 +40,23 @@ std::size_t fetches_max(const config::MemoryBudget& budget) {
   return std::clamp<std::size_t>(budget.read_bytes() / journal::record_bytes_max_default, 4, 64);
 }
 
+}  // namespace
+
 // A log that only the catalog has counts too, because its lost topic is reported when its type opens.
-Result<void> admit_topics(JournalMemory* memory, const std::string& place, journal::KafkaAdmin& admin,
-                          std::chrono::milliseconds timeout) {
-  JournalMemory::Found found{place, {}, {}};
+Result<JournalMemory::Found> find_topics(const journal::KafkaClientOptions& client,
+                                         journal::KafkaAdmin& admin, std::chrono::milliseconds timeout) {
+  JournalMemory::Found found{
+      fmt::format("the topics {}* at {}", client.topic_prefix, client.bootstrap_servers), {}, {}};
   SHOAL_TRY(catalog, admin.catalog(timeout, &found.notes));
-  found.has_log = [&admin, &listed = catalog, timeout](const std::string& log,
-                                                       const journal::JournalId& id) -> Result<bool> {
+  found.has_log = [&admin, listed = std::move(catalog), timeout](
+                      const std::string& log, const journal::JournalId& id) -> Result<bool> {
     if (const auto entry = listed.find(log); entry != listed.end() && entry->second.journal == id)
       return true;
     SHOAL_TRY(state, admin.check(log, id, timeout));
     return state == journal::KafkaTopicState::intact;
   };
-  return memory->admit(found);
+  return found;
 }
-
-}  // namespace
 
 journal::KafkaClientOptions journal_client(const config::Config& config) {
   kafka::KeysByKind keys = kafka::keys_by_kind(config.kafka.client);
@@ -82,9 +83,11 @@ Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Con
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
   if (memory != nullptr) {
-    options.admit =
-        std::bind_front(admit_topics, memory,
-                        fmt::format("the topics {}* at {}", client.topic_prefix, client.bootstrap_servers));
+    options.admit = [memory, client](journal::KafkaAdmin& admin,
+                                     std::chrono::milliseconds timeout) -> Result<void> {
+      SHOAL_TRY(found, find_topics(client, admin, timeout));
+      return memory->admit(found);
+    };
   }
   SHOAL_TRY(monitor, journal::KafkaTopicMonitor::start(std::move(options)));
   std::unique_ptr<KafkaShardLogs> logs(

@@ -20,6 +20,9 @@ namespace shoal::control {
 
 // The journal's client options, derived from the host's Kafka settings.
 journal::KafkaClientOptions journal_client(const config::Config& config);
+// Reads the journal's catalog. `admin` must outlive the result.
+Result<JournalMemory::Found> find_topics(const journal::KafkaClientOptions& client,
+                                         journal::KafkaAdmin& admin, std::chrono::milliseconds timeout);
 
 class JournalClaim;
 

@@ -45,6 +45,15 @@ class AnotherJournal(OnBroker, test_missing_data.AnotherJournal):
                 self.run_once(second, 2)
         self.expect_exit(first, "belongs to cluster 'other'")
 
+    def test_an_export_is_checked_against_the_memory_and_the_catalog(self):
+        host, other = self.host(), self.host()
+        self.run_once(host, 1)
+        for one, name in ((host, "checked"), (other, "unchecked")):
+            code, output = one.run_with_configuration("journal", "export", "--to", str(self.files / name))
+            self.assertEqual((0, one is other), (code, "cannot tell whether" in output), output)
+        topics.delete(self.broker.bootstrap, self.prefix + "register")
+        self.expect_no_export(other, "was deleted or recreated", "shoal journal delete register")
+
     def test_topics_with_one_replica_sync_each_write(self):
         self.run_once(self.host(), 1)
         topics.wait_applied(self.broker.bootstrap)

@@ -1,6 +1,7 @@
 #include "host/features/backup/backup.hpp"
 
 #include <fmt/format.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
@@ -102,11 +103,40 @@ Result<void> write_journal(control::Journal& journal, const config::Config& conf
                    [&progress](std::uint64_t done) { return progress.wait(done); });
 }
 
+// Applies the hosts' own check to the copy. `revision` is the number of its newest one.
+Result<void> check_extents(const journal::LogMemory& memory, const control::JournalMemory::Found& found,
+                           const ExportWriter& copy, std::uint64_t revision) {
+  SHOAL_TRYV(copy.status());
+  SHOAL_TRYV(
+      memory.check(journal::application_type, journal::revisions_shard, {}, journal::Sequence(revision)));
+  const auto remembered = memory.shards();
+  for (const auto& known : remembered) {
+    if (journal::is_internal_type(known.log)) continue;
+    SHOAL_TRY(has_log, found.has_log(known.log, known.id));
+    const Result<void> checked =
+        memory.check(known.log, known.shard, has_log ? known.id : journal::JournalId{},
+                     copy.last_of({journal::type_number(known.log), known.shard}));
+    if (!checked)
+      return error(checked.error().code, "shard {}: {}", known.shard.value, checked.error().message);
+  }
+  if (remembered.empty()) {
+    spdlog::warn(
+        "the export cannot tell whether the journal has lost records, because no host's memory of it is "
+        "here: check 'shoal why', or export with a host's node.data_dir");
+  }
+  return success();
+}
+
 // Returns nullopt if the application has changed meanwhile, so that the bookmarks may not fit the cut.
 Result<std::optional<Manifest>> try_export(const config::Config& configured, const ExportOptions& options,
                                            Pause& pause) {
   SHOAL_TRY(journal, control::open_journal(configured, control::JournalUser::command));
   SHOAL_TRY(tail, journal->open_tail());
+  // The memories are read before the logs, because hosts may be running.
+  SHOAL_TRY(found, journal->find());
+  journal::LogMemory memory;
+  SHOAL_TRYV(control::read_memories(control::memory_files(found.place, configured.node.data_dir), found.notes,
+                                    memory));
   SHOAL_TRY(before, history_in(*journal));
   if (!before.history.empty()) cluster::activate(before.history.back().cluster_version);
   SHOAL_TRY(config, before.history.empty() || options.omits_sources
@@ -133,6 +163,7 @@ Result<std::optional<Manifest>> try_export(const config::Config& configured, con
   SHOAL_TRY(after, history_in(*journal));
   if (after.history != before.history) return std::optional<Manifest>();
   manifest.revision = summary_of(after.history);
+  SHOAL_TRYV(check_extents(memory, found, *writer, manifest.revision ? manifest.revision->number : 0));
   if (!after.history.empty()) manifest.cluster_version = after.history.back().cluster_version;
   manifest.types = tail->types();
   if (sources != nullptr) {

@@ -23,7 +23,8 @@ struct ExportOptions {
 
 // Writes one consistent cut of the configuration's journal, whether or not hosts are using it. The export is
 // durable when the function returns. After an error, its files have been removed. If the journal has
-// revisions, the newest one replaces the configuration's application.
+// revisions, the newest one replaces the configuration's application. Fails with `refused` if the journal
+// lacks data that a host on this machine remembers.
 Result<Manifest> export_journal(const config::Config& config, const ExportOptions& options, Pause& pause);
 
 // How sources find the place at which they resume. `automatic` is `offset` in the Kafka cluster that the

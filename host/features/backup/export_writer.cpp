@@ -203,6 +203,12 @@ std::vector<ShardPositions> ExportWriter::positions() const {
   return all;
 }
 
+journal::Sequence ExportWriter::last_of(journal::LogShard shard) const {
+  const auto log = logs_.find(shard);
+  if (log == logs_.end() || log->second->file.records == 0) return {};
+  return journal::Sequence(log->second->file.first.value + log->second->file.records - 1);
+}
+
 Result<void> ExportWriter::finish(Manifest& manifest, std::size_t erasure_bytes_max) {
   for (const auto& [shard, log] : logs_) {
     flush(*log);

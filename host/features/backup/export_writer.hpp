@@ -43,6 +43,8 @@ class ExportWriter final : public journal::TailSink {
   const Result<void>& status() const { return status_; }
 
   std::vector<ShardPositions> positions() const;
+  // The number of the shard's last record, or 0 if it has none.
+  journal::Sequence last_of(journal::LogShard shard) const;
   // Removes the data of erased entities, adds the logs to the manifest, and makes the export durable.
   // A log is rewritten once for each `erasure_bytes_max` of their ids.
   Result<void> finish(Manifest& manifest, std::size_t erasure_bytes_max = 128 * 1024 * 1024);

@@ -49,6 +49,13 @@ class JournalCase(unittest.TestCase):
         code, output = host.run_with_configuration("journal", *words)
         self.assertEqual(0, code, output)
 
+    def expect_no_export(self, host, *words):
+        code, output = host.run_with_configuration("journal", "export", "--to", str(self.files / "refused"))
+        self.assertEqual(1, code, output)
+        for word in words:
+            self.assertIn(word, output)
+        self.assertEqual([], list(self.files.glob("refused/*")))
+
     def expect_exit(self, host, *words):
         self.assertEqual(78, host.start().process.wait(60), host.log())
         host.says(*words)
@@ -139,6 +146,26 @@ class ShorterLog(JournalCase):
         claim.write_bytes(content)
         self.run_once(host, 2)
 
+    def test_an_older_copy_is_exported_only_once_the_loss_is_accepted(self):
+        host = self.host()
+        self.run_once(host, 1)
+        shutil.copytree(self.journal, self.files / "copy")
+        self.run_once(host, 2)
+        shutil.rmtree(self.journal)
+        (self.files / "copy").rename(self.journal)
+        self.expect_no_export(host, "shard 0: the log register has lost data", *WAYS_OUT)
+        self.command(host, "accept", "register", "--yes")
+        self.command(host, "export", "--to", str(self.files / "export"))
+
+    def test_an_export_needs_no_data_directory_to_miss_a_type(self):
+        self.run_once(self.host(), 1)
+        shutil.rmtree(self.journal / "shards/register")
+        other = self.host()
+        self.expect_no_export(other, "the log register has lost data")
+        shutil.rmtree(self.journal / "memories")
+        code, output = other.run_with_configuration("journal", "export", "--to", str(self.files / "export"))
+        self.assertEqual((0, True), (code, "cannot tell whether the journal has lost" in output), output)
+
     def test_a_copy_that_lacks_a_claim_or_a_type_fails_by_itself(self):
         self.run_once(self.host(), 1)
         for number, missing in enumerate((None, "register/0/*", "register", "_application")):
@@ -207,6 +234,7 @@ class ShorterLog(JournalCase):
         shutil.rmtree(self.journal)
         (self.files / "copy").rename(self.journal)
         self.expect_exit(host, "ends at revision 1", "revision 2", *WAYS_OUT)
+        self.expect_no_export(host, "ends at revision 1")
         self.command(host, "accept", "--yes")
         self.run_once(host, 2)
 
