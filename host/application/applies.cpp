@@ -325,7 +325,8 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
   if (!fits) return std::exchange(pending.done, {})(fits.error());
   pending.outcome.plan = {newest, pending.revision.number, false, std::move(drafted.value().changes)};
   note_ended_trials(*options_.deployer, statuses, pending.revision, pending.outcome);
-  const bool is_checked = change.care == Change::Care::full;
+  const bool is_checked = change.care == Change::Care::full ||
+                          (change.care == Change::Care::cold && newest > 0 && !change.is_dry_run);
   if (change.file_version && !change.is_dry_run) {
     ApplicationPlan& plan = pending.outcome.plan;
     const std::string unaccepted = find_missing_consents(change, plan);
@@ -362,6 +363,14 @@ void Applies::check(Pending& pending) {
     return request_of(Call::check, encode(Candidate{pending.revision, is_self, is_file && !is_self}));
   };
   pending.is_calling = true;
+  if (pending.change.care == Change::Care::cold) {
+    const auto take = [this, &pending](const Result<Verdict>& verdict) {
+      const deployment::Member self{.name = pending.change.author};
+      take_verdicts(pending,
+                    {{self, verdict ? Result<std::string>(encode(verdict.value())) : verdict.error()}});
+    };
+    return options_.environment->check({.revision = pending.revision, .is_cold = true}, take);
+  }
   call_all(*options_.peers, request, check_timeout_ms,
            [this, &pending](const std::vector<MemberAnswer>& answers) { take_verdicts(pending, answers); });
 }

@@ -40,7 +40,7 @@ struct Change {
   enum class Care : std::uint8_t {
     full,       // the members validate the revision, and each loss needs its consent
     automatic,  // neither, because the revision only records a rollback or a step that is under way
-    cold,       // no validation, because no host runs the application. Files take over directly.
+    cold,       // no host runs the application, so files take over directly; see Candidate::is_cold
   };
 
   // A document from outside. Its modules are identified, and named by their ids, before `edit` gets it.

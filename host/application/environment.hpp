@@ -57,6 +57,9 @@ struct Candidate {
   bool checks_topics = false;  // only one member does
   // Whether a member may lack a module that is named by path, as it does until its image is replaced.
   bool tolerates_missing_paths = false;
+  // No host runs the application, so only this host checks, and only the modules' messages. It is not
+  // encoded.
+  bool is_cold = false;
 };
 
 class Environment {

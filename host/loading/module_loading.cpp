@@ -157,6 +157,7 @@ void ModuleLoading::discover(const config::Document& next, const std::set<std::s
 void ModuleLoading::check(application::Candidate candidate,
                           std::function<void(Result<application::Verdict>)> done) {
   const application::Revision& next = candidate.revision;
+  if (candidate.is_cold) return checks_.check_cold(std::move(candidate), controller_.keeper().newest(), done);
   const bool has_new_file = std::ranges::count(next.targets, next.number, &deployment::Target::since) > 0;
   const auto with_shapes = [this, candidate = std::move(candidate),
                             done = std::move(done)](const Result<deployment::ShapeCatalog>& shapes) {

@@ -145,6 +145,7 @@ struct RevisionCheck::Work {
     std::string tried_sha256{};
     std::optional<Trial> rollback_trial{};
     std::string failed_rollback{};
+    bool is_former = false;  // a cold candidate replaces or removes this file
   };
 
   const application::Revision& revision() const { return candidate.revision; }
@@ -156,6 +157,7 @@ struct RevisionCheck::Work {
   void check_typed_messages();
   void check_formats();
   void check_stored_data(const Module& module);
+  void conclude_cold();
 
   application::Candidate candidate;
   Document current;
@@ -337,7 +339,9 @@ void RevisionCheck::Work::check_typed_messages() {
   for (const Module& module : modules) {
     const bool is_changed = module.target.since == revision().number;
     if (is_changed && module.target.is_rollback) return;
-    if (is_changed) changed.insert(module.target.module);
+    // Only a cold candidate tries a file that has changed at its path.
+    if (is_changed || (module.trial && module.tried_sha256 != module.target.file.sha256))
+      changed.insert(module.target.module);
     if (module.signature) add(module, *module.signature);
     if (module.replaced && module.target.share != deployment::full_share) add(module, *module.replaced);
   }
@@ -412,6 +416,67 @@ void RevisionCheck::Work::check_stored_data(const Module& module) {
   }
 }
 
+// Loading a module, or opening a type, repeats the other checks, and reports what the trials have found.
+void RevisionCheck::Work::conclude_cold() {
+  for (const Module& former : modules) {
+    if (!former.is_former || !former.signature) continue;
+    for (const auto& [type, shown] : former.signature->types) types[type] = {former.target.module};
+    for (const Module& next : modules) {
+      if (!next.is_former && next.signature && next.target.module == former.target.module)
+        add_losses(next.target, *former.signature, *next.signature, "", verdict);
+    }
+  }
+  std::erase_if(modules, [](const Module& module) { return module.is_former; });
+  std::erase_if(verdict.losses, [](const Verdict::Loss& loss) { return loss.consent != "dead-letters"; });
+  verdict.problems.clear();
+  check_typed_messages();
+  done(verdict);
+}
+
+void RevisionCheck::check_cold(application::Candidate candidate, const application::Revision& current,
+                               Done done) {
+  const auto host = options_.config->get();
+  Result<config::Resolved> next = resolve(candidate.revision.document, *host);
+  const Result<config::Resolved> before = resolve(current.document, *host);
+  if (!next || !next.value().unresolved.empty()) return done(Verdict{});
+  const auto work = std::make_shared<Work>(
+      Work{std::move(candidate), current.document, current.targets, {}, {}, std::move(done)});
+  work->config = std::move(next.value().config);
+  examine_modules(*work);
+  if (!before) return try_cold(work, 0);
+  const config::Config& former = before.value().config;
+  for (const config::Module& module : former.modules) {
+    const deployment::Target& target = *target_of(current, module.name);
+    const deployment::Target* successor = target_of(work->revision(), module.name);
+    const bool may_run = host->node.accept_modules ||
+                         (!is_uploaded(current, module.name) && options_.files->has_copy(target.file.sha256));
+    if (!may_run || !has_role_of(former, module) ||
+        (successor != nullptr && successor->file.sha256 == target.file.sha256))
+      continue;
+    Trial trial = options_.files->next_trial();
+    trial.settings = trial_settings(module.config, current.document, former);
+    trial.load_timeout_ms = former.node.module_load_timeout_ms;
+    const ModuleFiles::Place copy{module.path, target.file.sha256};
+    work->modules.push_back(
+        {.target = target, .trial = std::pair(copy, std::move(trial)), .is_former = true});
+  }
+  try_cold(work, 0);
+}
+
+// The trial of a file that cannot be obtained fails.
+void RevisionCheck::try_cold(const std::shared_ptr<Work>& work, std::size_t index) {
+  for (; index < work->modules.size(); ++index) {
+    const auto& trial = work->modules[index].trial;
+    if (!trial || trial->first.sha256.empty()) continue;
+    return options_.files->obtain(trial->first.sha256,
+                                  [this, work, index](const Result<void>&) { try_cold(work, index + 1); });
+  }
+  options_.thread->put("", [this, work] {
+    run_trials(*work);
+    return [work] { work->conclude_cold(); };
+  });
+}
+
 void RevisionCheck::check(application::Candidate candidate, const application::Revision& current,
                           application::RunningTypes types, deployment::ShapeCatalog shapes, Done done) {
   if (options_.thread->job_count() >= check_jobs_max)
@@ -483,7 +548,7 @@ void RevisionCheck::examine_modules(Work& work) const {
       examined.signature = signature_of(*loaded);
       work.loaded_formats.insert(work.loaded_formats.end(), loaded->formats.begin(), loaded->formats.end());
       add_problems(check_fit(work.config, *loaded), work.verdict);
-    } else if (is_new) {
+    } else if (is_new || work.candidate.is_cold) {
       const auto place =
           options_.files->place_of(*revision.document.find(Document::Kind::module, module.name));
       const bool may_lack = work.candidate.tolerates_missing_paths && !is_uploaded(revision, module.name);

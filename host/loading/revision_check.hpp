@@ -34,11 +34,15 @@ class RevisionCheck {
   // Implements application::Environment::check. `current` is the revision before the candidate.
   void check(application::Candidate candidate, const application::Revision& current,
              application::RunningTypes types, deployment::ShapeCatalog shapes, Done done);
+  // The same for a cold candidate. The files that it replaces are initialized in a child process too. A file
+  // that fails there is not judged, so that a start can always replace a broken one.
+  void check_cold(application::Candidate candidate, const application::Revision& current, Done done);
 
  private:
   struct Work;
 
   void obtain_files(const std::shared_ptr<Work>& work, std::size_t index);
+  void try_cold(const std::shared_ptr<Work>& work, std::size_t index);
   void examine_modules(Work& work) const;
   std::optional<Trial> rollback_trial(const Work& work, const modules::Generation& replaced) const;
   void run_trials(Work& work) const;

@@ -8,6 +8,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(TESTS / folder) for folder in ("kafka", "python", "process/cluster")]
 
 import environment  # noqa: E402
+import shoal_host  # noqa: E402
 
 SHOP = """
 from dataclasses import dataclass
@@ -38,6 +39,15 @@ def python_shop(folder, old="", new=""):
     assert old in SHOP
     (folder / "shops.py").write_text(SHOP.replace(old, new), encoding="utf-8")
     return str(environment.pack(folder / "shops.py", folder / "shops.shoal"))
+
+
+def restart(host, tables):
+    """Stops the host if it runs, and starts it with another application in its file."""
+    assert host.process.poll() is not None or host.stop() == 0
+    file = host.folder / "shoal.toml"
+    own = file.read_text(encoding="utf-8").partition("[[modules]]")[0]
+    file.write_text(own + shoal_host.toml(host.completed(tables)), encoding="utf-8")
+    return host.start()
 
 
 def application(buyer=None, shop=None):

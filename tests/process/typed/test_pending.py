@@ -4,7 +4,7 @@ lacks the handler is refused. Method: buyers retry their asks until the test ope
 import tempfile
 import unittest
 
-from shops import application, module
+from shops import application, module, restart
 
 import shoal_host  # isort: skip
 from cluster_hosts import PATIENT, Cluster  # isort: skip
@@ -54,6 +54,15 @@ class Pending(unittest.TestCase):
         ).start_ready()
         self.assertIn("type buyer lacks on_reply", host.apply(with_buyer("BUYER"), code=1))
         host.apply(with_buyer("BUYER"), "--allow", "dead-letters")
+
+    def test_a_restart_without_a_handler_needs_the_same_consent(self):
+        for accepts in (True, False):
+            with self.subTest(accepts=accepts):
+                host = self.enterContext(shoal_host.Host(with_buyer("BUYER_BY_NAME"), accept_modules=accepts))
+                host.start_ready()
+                self.assertEqual(78, restart(host, with_buyer("BUYER")).process.wait(120), host.log())
+                host.says("type buyer lacks on_reply", 'application.allow = ["dead-letters"]')
+                restart(host, with_buyer("BUYER") | {"application": {"allow": ["dead-letters"]}}).wait_ready()
 
 
 if __name__ == "__main__":

@@ -1,9 +1,12 @@
-"""Goal: a plan refuses a typed message that its receiver would not handle, whichever of them changes, and a
-host that starts that way says why. Method: a real host gets the modules of shops.py."""
+"""Goal: a plan refuses a typed message that its receiver would not handle, whichever of them changes, also
+at a restart. A first start with one says why. Method: a real host gets the modules of shops.py."""
 
+import pathlib
+import shutil
+import tempfile
 import unittest
 
-from shops import application, environment, module, python_shop
+from shops import application, environment, module, python_shop, restart
 
 import shoal_host  # isort: skip
 
@@ -65,6 +68,29 @@ class Plans(unittest.TestCase):
         host.apply(unrelated)
         host.apply(unrelated | {"modules": application(BUYER, SHOP)["modules"]})
         host.wait(lambda: "buyers" not in why(), "the report ends", every=0.2)
+
+    def test_a_restart_is_refused_like_an_apply(self):
+        without_shop = application(BUYER) | {"application": {"allow": ["remove=shops"]}}
+        for accepts in (True, False):
+            with self.subTest(accepts=accepts):
+                host = shoal_host.Host(application(BUYER, SHOP), accept_modules=accepts)
+                self.enterContext(host).start_ready()
+                for tables, problem in (
+                    (application(BUYER, STALE), "is read as an integer: keep what module buyers needs"),
+                    (without_shop, "no module provides that type: keep what module buyers needs"),
+                ):
+                    self.assertEqual(78, restart(host, tables).process.wait(120), host.log())
+                    host.says(SENDS, problem)
+                restart(host, application(BUYER, SHOP)).wait_ready()
+
+    def test_a_new_version_of_the_file_checks_a_module_that_has_changed_at_its_path(self):
+        path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "shops.so"
+        tables = application(BUYER, str(shutil.copy(SHOP, path)))
+        host = self.enterContext(shoal_host.Host(tables)).start_ready()
+        path.unlink()
+        shutil.copy(STALE, path)
+        self.assertEqual(78, restart(host, tables | {"application": {"version": 2}}).process.wait(120))
+        host.says(SENDS, "is read as an integer")
 
     def test_no_rollback_is_refused(self):
         host = self.start(application(shop=STALE))

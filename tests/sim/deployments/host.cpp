@@ -209,6 +209,7 @@ Verdict Host::verdict_on(const Revision& revision) const {
 }
 
 void Host::check(Candidate candidate, std::function<void(Result<Verdict>)> done) {
+  if (candidate.is_cold) return links.later([done = std::move(done)] { done(Verdict{}); });
   const Revision& revision = candidate.revision;
   const auto lacking = std::ranges::find_if(revision.targets, [&](const Target& target) {
     return target.since == revision.number && cluster_.uploads && !disk.copies.contains(target.file.sha256);
