@@ -124,12 +124,110 @@ struct Sealed final : Base {
   bool is_paid = false;
   SHOAL_FIELDS(Sealed, count, is_open, is_paid)
 };
+struct Assorted : Interface<1> {
+  explicit Assorted(int& outer) : reference(outer) {}
+  std::optional<std::pair<bool, std::int64_t>> pair;
+  std::variant<bool, Base, std::string> choice;
+  std::map<int, std::deque<int>> lists;
+  [[no_unique_address]] Tag tag;
+  [[no_unique_address]] Padded padded{0};
+  int& reference;
+  unsigned flag : 1 = 0;
+  const long double ratio = 0;
+  Base history[3];
+  SHOAL_FIELDS(Assorted, pair, lists, tag, padded)
+  SHOAL_TRANSIENT(Assorted, choice, reference, flag, ratio, history)
+};
+struct Left : virtual Base {};
+struct Right : virtual Base, private Interface<2> {};
+struct Diamond : Left, Right, virtual Interface<1> {
+  bool is_paid = false;
+  SHOAL_FIELDS(Diamond, count, is_open, is_paid)
+};
+class Foreign {
+ public:
+  virtual ~Foreign() = default;
+  virtual int handle() const { return handle_; }
+
+ private:
+  int handle_ = 0;
+};
+SHOAL_TRANSIENT(Foreign)
+struct Extending : Foreign {
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Extending, count)
+};
+struct Large {
+  explicit Large(int) {}
+  std::int64_t count = 0;
+  std::array<Base, 100'000> cache;
+  SHOAL_FIELDS(Large, count)
+  SHOAL_TRANSIENT(Large, cache)
+};
 
 TEST(StorageFault, PaddingAndBaseClassesAreNoMembers) {
-  EXPECT_THAT((std::array{fault<Marked>(), fault<Padded>(), fault<Defaulted>(), fault<Derived>(),
-                          fault<Shifted>(), fault<Caching>(), fault<Hiding>(), fault<Implementing>(),
-                          fault<Sharing>(), fault<Sealed>()}),
-              testing::Each(""));
+  EXPECT_THAT(
+      (std::array{fault<Marked>(), fault<Padded>(), fault<Defaulted>(), fault<Derived>(), fault<Shifted>(),
+                  fault<Caching>(), fault<Hiding>(), fault<Implementing>(), fault<Sharing>(), fault<Sealed>(),
+                  fault<Assorted>(), fault<Diamond>(), fault<Extending>(), fault<Large>()}),
+      testing::Each(""));
+}
+
+struct Wedged final {
+  explicit Wedged(int) {}
+  bool is_open = false;
+  bool forgotten = false;
+  std::string name;
+  SHOAL_FIELDS(Wedged, is_open, name)
+};
+struct Virtual : Interface<1>, Interface<2> {
+  std::int64_t forgotten = 0;
+  std::int64_t count = 0;
+  SHOAL_FIELDS(Virtual, count)
+};
+struct BesideCache {
+  explicit BesideCache(int) {}
+  std::string name;
+  bool is_cached = false;
+  std::int32_t forgotten = 0;
+  SHOAL_FIELDS(BesideCache, name)
+  SHOAL_TRANSIENT(BesideCache, is_cached)
+};
+class Private {
+ public:
+  bool is_wrong() const { return forgotten_; }
+
+ private:
+  bool is_open_ = false;
+  bool forgotten_ = false;
+  std::int64_t count_ = 0;
+
+ public:
+  SHOAL_FIELDS(Private, is_open_, count_)
+};
+struct BelowCache : Counting {
+  bool is_open = false;
+  SHOAL_FIELDS(BelowCache, is_open)
+};
+struct Mixin {
+ protected:
+  ~Mixin() = default;
+};
+struct Mixing : Mixin {
+  std::int64_t count = 0;
+  std::int64_t forgotten = 0;
+  SHOAL_FIELDS(Mixing, count)
+};
+
+TEST(StorageFault, AMemberIsFoundInPaddingAndBesideHiddenData) {
+  EXPECT_THAT(fault<Wedged>(), StartsWith("Wedged has"));
+  EXPECT_THAT(fault<Virtual>(), StartsWith("Virtual has"));
+  EXPECT_THAT(fault<BesideCache>(), StartsWith("BesideCache has"));
+  EXPECT_THAT(fault<Mixing>(), StartsWith("Mixing has"));
+#if !defined(__clang__)
+  EXPECT_THAT(fault<Private>(), StartsWith("Private has"));
+  EXPECT_THAT(fault<BelowCache>(), StartsWith("BelowCache has"));
+#endif
 }
 
 enum Unscoped { red, green };
