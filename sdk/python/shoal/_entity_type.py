@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import functools
 import inspect
+import numbers
 import re
 import typing
 from collections.abc import Callable, Iterator
@@ -23,6 +24,7 @@ from ._join_side import JoinSide
 from ._method import Method, Parameter
 from ._operator import Operator, report_inputs
 from ._row_keys import decode_parts
+from ._spellings import is_unix_seconds
 from ._stored import PRESERVED, StateCodec, refuse_unknown, split_unknown
 from ._turn import JSON, MSGPACK, Turn
 from ._types import Converter
@@ -188,7 +190,12 @@ class EntityType:
         message = _decode_message(name, parameter, body) if parameter else None
         time = message.event_time() if wants_time and message is not None else None
         id = message.entity_id() if wants_id and message is not None else None
-        return -1 if time is None else to_ms(time), b"" if id is None else encode_id(id)
+        time_ms = -1 if time is None else to_ms(time)
+        if is_unix_seconds(time_ms) and isinstance(
+            time, numbers.Integral
+        ):  # a datetime has no unit to mistake
+            raise ValueError("the time seems to be in seconds: return milliseconds, or a datetime")
+        return time_ms, b"" if id is None else encode_id(id)
 
     # Inspection and repair by an operator.
 

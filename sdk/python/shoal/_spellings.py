@@ -49,6 +49,21 @@ CHOICES: dict[type, tuple[Any, ...]] = {
 }
 
 
+class InSeconds(msgspec.ValidationError):
+    """A count of milliseconds that seems to be one of seconds. msgspec would only report a wrong type."""
+
+    path = ""
+
+    def __str__(self) -> str:
+        advice = "send milliseconds or text, or annotate the field as int"
+        return f"the time seems to be in seconds: {advice} - at `${self.path}`"
+
+
+def is_unix_seconds(time_ms: int) -> bool:
+    """As seconds, it is from 2001 to 2096. A whole minute is exempt, because it may be a date of birth."""
+    return 10**9 <= time_ms < 4 * 10**9 and time_ms % 60_000 != 0
+
+
 def respelled(info: Any, data: Any, *, in_model: bool = False) -> Any:
     """Return decoded JSON or MessagePack, whose reals may be a `msgspec.Raw`, as msgspec reads it."""
     if data is None or type(info) is OWN_TYPES.get(type(data)):
@@ -60,12 +75,19 @@ def respelled(info: Any, data: Any, *, in_model: bool = False) -> Any:
     if type(data) is dict or (type(data) is list and not isinstance(info, TIMES)):
         in_model = in_model or is_model(getattr(info, "cls", None))
         for key, part in _parts(info, data):
-            data[key] = respelled(part, data[key], in_model=in_model)
+            try:
+                data[key] = respelled(part, data[key], in_model=in_model)
+            except InSeconds as error:
+                step = f".{key}" if type(data) is dict else f"[{key}]"
+                error.path = ("[...]" if isinstance(info, inspect.DictType) else step) + error.path
+                raise
     elif in_model and isinstance(info, TIMES) and _is_number(data):
         pass  # pydantic has its own units
     elif read := READERS.get(type(info)):
         try:
             return read(info, data)
+        except InSeconds:
+            raise
         except (ValueError, ArithmeticError, msgspec.DecodeError):
             return data
     return data
@@ -186,6 +208,8 @@ def _time(_: object, data: Any, unit: timedelta = MS) -> datetime:
         is_usual = (USUAL_SECONDS_MIN if unit is DAY else 0) <= number.copy_abs() < USUAL_SECONDS_MAX
         if is_usual or number != number.to_integral_value() or NINE_DECIMALS.fullmatch(text):
             return EPOCH + _seconds(text)
+    elif unit is MS and is_unix_seconds(data):
+        raise InSeconds
     return EPOCH + _integer(None, data) * unit
 
 

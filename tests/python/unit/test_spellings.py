@@ -154,6 +154,33 @@ def test_a_time_is_read_wherever_it_is(hint, pattern, wanted, text, tokyo):
     assert value == wanted
 
 
+def test_unix_seconds_are_refused_with_their_path_but_without_a_key():
+    with pytest.raises(msgspec.ValidationError, match=r"in seconds: send .* at `\$\[\.\.\.\]\[0\]\.at`"):
+        read(dict[str, list[Node]], '{"secret":[{"at":1772600767}]}')
+
+
+def test_an_event_time_in_unix_seconds_is_refused_unless_it_is_a_datetime():
+    @dataclasses.dataclass
+    class Reading:
+        at: int | datetime
+
+        def event_time(self):
+            return self.at
+
+    class Meter(shoal.Entity):
+        @shoal.handler
+        def measure(self, ctx, body: Reading):
+            pass
+
+    def time_of(text):
+        return EntityType(Meter).time_and_id(0, b'{"at":%s}' % text, True, False)[0]
+
+    with pytest.raises(ValueError, match="seems to be in seconds: return milliseconds"):
+        time_of(b"1772600767")
+    assert time_of(b"1772600767000") == 1772600767000
+    assert time_of(b'"1970-01-21T12:23:20.767Z"') == 1772600767
+
+
 def test_a_value_that_its_annotation_accepts_is_not_respelled():
     class Level(enum.IntEnum):
         LOW = 1

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "shoal/context.hpp"
@@ -28,6 +29,14 @@ TEST(EventTime, AMessagesTimeIsRoundedDownToMilliseconds) {
   EXPECT_EQ(detail::message_time_ms(Timestamp() + 1'999us), 1);
   EXPECT_LT(detail::message_time_ms(Timestamp() - 1us), 0);
   EXPECT_LT(detail::message_time_ms(std::optional<std::int64_t>()), 0);
+}
+
+TEST(EventTime, AnIntegerOfUnixSecondsIsRefusedButATimePointIsNot) {
+  constexpr std::int64_t seconds = 1'772'600'767;
+  EXPECT_THROW(detail::message_time_ms(seconds), std::range_error);
+  EXPECT_THROW(detail::message_time_ms(std::optional(seconds)), std::range_error);
+  EXPECT_EQ(detail::message_time_ms(seconds * 1'000), seconds * 1'000);
+  EXPECT_EQ(detail::message_time_ms(Timestamp(Milliseconds(seconds))), seconds);
 }
 
 struct NamedReading {

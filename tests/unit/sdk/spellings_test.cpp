@@ -90,6 +90,16 @@ TEST(Spellings, ATimeKeepsItsNanoseconds) {
   }
 }
 
+TEST(Spellings, UnixSecondsAreRefusedOnlyAsNewMilliseconds) {
+  using Milliseconds = sys_time<std::chrono::milliseconds>;
+  const std::string text = R"({"value":1772600767})";
+  EXPECT_THAT(error_of<Milliseconds>(text),
+              StartsWith("field 'value': the time seems to be in seconds: send"));
+  EXPECT_EQ(error_of<Milliseconds>(text, shoal::detail::Input::stored), "no error");
+  EXPECT_EQ(error_of<std::chrono::sys_seconds>(text), "no error");
+  EXPECT_EQ(error_of<sys_time<std::chrono::nanoseconds>>(text), "no error");
+}
+
 TEST(Spellings, AYearWithASignMayHaveMoreDigits) {
   using Milliseconds = sys_time<std::chrono::milliseconds>;
   EXPECT_EQ(read<Milliseconds>(shoal::json, R"({"value":"+292278994-08-17T07:12:55.807Z"})"), INT64_MAX);

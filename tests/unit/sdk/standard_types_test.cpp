@@ -140,7 +140,7 @@ TEST(StandardTypes, TimesAreReadFromTextAndFromIntegers) {
         R"("2013-01-31T05:39:60Z")", "1359610800"}) {
     EXPECT_EQ(from<sys_seconds>(text).time_since_epoch().count(), 1'359'610'800) << text;
   }
-  EXPECT_EQ(from<Milliseconds>("1359610800").time_since_epoch().count(), 1'359'610'800);
+  EXPECT_EQ(from<Milliseconds>("1359610800250").time_since_epoch().count(), 1'359'610'800'250);
   EXPECT_EQ(from<Milliseconds>(R"("1969-12-31T23:59:59.9985Z")").time_since_epoch().count(), -2);
   EXPECT_EQ(from<sys_days>(R"("1969-12-31T23:59:59Z")").time_since_epoch().count(), -1);
   for (const std::string bad :

@@ -11,6 +11,7 @@
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/json_grammar.hpp"
 #include "shoal/detail/json_number.hpp"
+#include "shoal/detail/message_time.hpp"
 #include "shoal/detail/msgpack_timestamp.hpp"
 #include "shoal/detail/read_cursor.hpp"
 #include "shoal/detail/time_spellings.hpp"
@@ -55,7 +56,11 @@ class NumberReader {
                    "a time with decimals counts seconds, up to the year 9999");
     if (!is_integer(token) && token.kind != Token::Kind::real)
       return mismatch("an ISO 8601 time or a number", token);
-    return integer(token, target);
+    const std::uint64_t count = integer(token, target);
+    if (target.tick.seconds == 1 && target.tick.per_second == 1'000 && options_.input != Input::stored &&
+        is_unix_seconds(static_cast<std::int64_t>(count)))
+      in_.fail("the time seems to be in seconds: send milliseconds or text, or make the field a sys_seconds");
+    return count;
   }
 
   // Rounds down. `problem` is the error if there is no time.
