@@ -19,6 +19,7 @@
 #include "shoal/json.hpp"
 #include "shoal/shoal.hpp"
 #include "subscriptions.hpp"
+#include "unacknowledged.hpp"
 #include "view.hpp"
 
 namespace shoal::distributed_data {
@@ -30,6 +31,9 @@ constexpr std::size_t value_bytes_max = 896 * 1024;
 constexpr std::size_t delta_bytes_max = 960 * 1024;
 constexpr std::size_t backlogs_max = 10'000;
 constexpr std::size_t drains_max = 16;
+constexpr std::size_t turn_reply_bytes_max = std::size_t{4} << 20;  // a turn can send 16 MiB
+constexpr std::size_t reply_overhead_bytes = 2'048;                 // with the key
+constexpr char other_kind[] = "another host has given it another kind";
 constexpr Milliseconds resend_pause{1'000};
 constexpr std::size_t entries_per_linger_ms = 50;  // a merge takes about a fifth of that time
 
@@ -94,9 +98,11 @@ struct Worker {
   Subscriptions subscriptions;
   std::vector<std::pair<std::uint64_t, ReplyToken>> drains;  // with the sequence numbers that they wait for
   bool is_draining = false;
+  OpenAsks asks;
+  StashedTells tells;
   Sums idle_sums;  // of the key that was last updated without a backlog
-  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains, is_draining)
-  SHOAL_DEFAULTED(Worker, drains, is_draining)
+  SHOAL_FIELDS(Worker, writer, sequence, backlogs, subscriptions, drains, is_draining, asks, tells)
+  SHOAL_DEFAULTED(Worker, drains, is_draining, asks, tells)
   SHOAL_TRANSIENT(Worker, idle_sums)
 
   static Settings configure(const Config& config) {
@@ -107,13 +113,22 @@ struct Worker {
   }
 
   void on(Context& ctx, const Update& update) {
+    if (auto tell = tells.take_redelivered(ctx, update)) {
+      if (tell->sequence > committed(tell->key)) tells.stash(ctx, std::move(*tell));
+      return;
+    }
     if (!check_key(ctx, update.key)) return;
     if (const auto refusal = try_update(ctx, update))
       return ctx.dead_letter("the key " + update.key + " was not updated: " + *refusal);
+    const bool waits = update.consistency == Consistency::committed;
+    if (waits && ctx.expects_reply()) {
+      asks.add(update.key, {sequence, kind_of(update.operation), update.omit_value, ctx.reply_token()});
+    } else if (waits && ctx.origin() != 0) {
+      tells.stash(ctx, {update.key, sequence, StashedTells::hash_of(ctx, update)});
+    }
     advance(ctx, update.key);
-    if (!ctx.expects_reply()) return;
-    if (!update.omit_value) return reply(ctx, value_of(ctx, update.key));
-    reply(ctx, {update.key, view_of(ctx, update.key).kind(), {}, !backlogs.contains(update.key)});
+    if (!waits && ctx.expects_reply())
+      reply(ctx, update.omit_value ? summary_of(ctx, update.key) : value_of(ctx, update.key));
   }
 
   void on(Context& ctx, const Get& get) const {
@@ -130,7 +145,10 @@ struct Worker {
 
   void on(Context&, const Unsubscribe& request) { subscriptions.remove(request); }
 
-  void on(Context& ctx, const Change& change) { advance(ctx, change.id); }
+  void on(Context& ctx, const Change& change) {
+    tells.end_redelivery();
+    advance(ctx, change.id);
+  }
 
   void on(Context& ctx, const Drain&) {
     if (!ctx.expects_reply()) return;
@@ -153,8 +171,10 @@ struct Worker {
   void on_timer(Context& ctx, const Timer& timer) {
     const std::string key(timer.name());
     const auto found = backlogs.find(key);
-    if (found != backlogs.end() && is_pending(replica_of(ctx, key), found->second.sent))
-      return send(ctx, key, found->second.sent);
+    if (found != backlogs.end() && is_pending(replica_of(ctx, key), found->second.sent)) {
+      send(ctx, key, found->second.sent);
+      return answer_asks(ctx, key);
+    }
     if (found != backlogs.end()) found->second.linger = Linger::over;
     advance(ctx, key);
   }
@@ -173,12 +193,27 @@ struct Worker {
   }
 
   // Concurrent updates may have grown a value beyond the size of a message.
+  static std::string too_large(const std::string& key) {
+    return "the value of the key " + key + " is too large to show: remove some of it";
+  }
+
   static void reply(Context& ctx, const Value& value) {
     try {
       ctx.reply(value);
     } catch (const EffectError&) {
-      ctx.reply_error("the value of the key " + value.key + " is too large to show: remove some of it",
-                      Status::too_large);
+      ctx.reply_error(too_large(value.key), Status::too_large);
+    }
+  }
+
+  static void reply_to(Context& ctx, const OpenAsks::Ask& ask, const Value& value) {
+    if (value.kind != ask.kind && value.kind != Kind::none) {
+      return ctx.reply_error_to(ask.token, "the key " + value.key + " was not updated: " + other_kind,
+                                Status::dead_letter);
+    }
+    try {
+      ctx.reply_to(ask.token, value);
+    } catch (const EffectError&) {
+      ctx.reply_error_to(ask.token, too_large(value.key), Status::too_large);
     }
   }
 
@@ -217,6 +252,16 @@ struct Worker {
     return {key, view.kind(), view.value(), !backlogs.contains(key)};
   }
 
+  Value summary_of(Context& ctx, const std::string& key) const {
+    return {key, view_of(ctx, key).kind(), {}, !backlogs.contains(key)};
+  }
+
+  // This host's updates of the key are in the journal up to this sequence number.
+  std::uint64_t committed(const std::string& key) const {
+    const auto found = backlogs.find(key);
+    return found == backlogs.end() ? sequence : found->second.synchronized;
+  }
+
   // Computes the sums again if the replica has changed. Either pointer may be null.
   Sums current_sums(const View& view, const Key* replica, Backlog* backlog) {
     Sums& sums = backlog != nullptr ? backlog->sums : idle_sums;
@@ -233,6 +278,8 @@ struct Worker {
     const auto found = backlogs.find(update.key);
     if (found == backlogs.end() && backlogs.size() >= backlogs_max)
       return "10000 keys are waiting to be synchronized; run `shoal why`";
+    if (asks.is_full() && update.consistency == Consistency::committed && ctx.expects_reply())
+      return "50000 asks are waiting for their commits; run `shoal why`";
     const Kind kind = kind_of(update.operation);
     if (update.name.empty() == (kind == Kind::set || kind == Kind::map))
       return update.name.empty() ? "the operation needs a `name`" : "the operation takes no `name`";
@@ -264,7 +311,7 @@ struct Worker {
     if (backlog == nullptr) backlog = &(backlogs[update.key] = {.synchronized = sequence - 1});
     Delta& next = backlog->next;
     if (next.kind != alone.kind) {
-      if (!next.empty()) warn_of_loss(ctx, update.key, "another host has given it another kind");
+      if (!next.empty()) warn_of_loss(ctx, update.key, other_kind);
       next = {.writer = writer, .kind = alone.kind};
       sums.next_bytes = 0;
     }
@@ -279,6 +326,23 @@ struct Worker {
     return std::nullopt;
   }
 
+  // The key's timer continues with the replies that do not fit into this turn.
+  void answer_asks(Context& ctx, const std::string& key) {
+    std::optional<Value> whole;
+    std::size_t whole_bytes = 0;
+    for (std::size_t bytes = 0; bytes < turn_reply_bytes_max;) {
+      const std::optional<OpenAsks::Ask> ask = asks.take(key, committed(key));
+      if (!ask) return;
+      if (!ask->omits_value && !whole) {
+        whole = value_of(ctx, key);
+        whole_bytes = encode(json, whole->value).size();
+      }
+      ask->omits_value ? reply_to(ctx, *ask, summary_of(ctx, key)) : reply_to(ctx, *ask, *whole);
+      bytes += reply_overhead_bytes + (ask->omits_value ? 0 : whole_bytes);
+    }
+    ctx.set_timer(key, Milliseconds{1});
+  }
+
   void answer_drains(Context& ctx) {
     std::erase_if(drains, [&](const auto& drain) {
       const auto is_done = [&](const auto& backlog) { return backlog.second.synchronized >= drain.first; };
@@ -289,14 +353,15 @@ struct Worker {
   }
 
   // A merge costs as much as the key is large, so a small delta of a large key first waits for further
-  // updates. Timers stop when the host begins to shut down, so nothing waits after a drain. Requires: the
-  // replica includes Backlog::sent.
+  // updates, unless an ask is waiting for it. Timers stop when the host begins to shut down, so nothing waits
+  // after a drain. Requires: the replica includes Backlog::sent.
   bool lingers(Context& ctx, const std::string& key, Backlog& backlog) const {
     const Key* const replica = replica_of(ctx, key);
     const std::size_t entries = replica != nullptr ? replica->contents.entries.size() : 0;
     const bool is_small =
         backlog.next.edits.size() < entries / 16 && backlog.sums.next_bytes < delta_bytes_max / 4;
-    if (entries < entries_per_linger_ms || !is_small || is_draining || backlog.linger == Linger::over)
+    if (entries < entries_per_linger_ms || !is_small || is_draining || asks.has(key) ||
+        backlog.linger == Linger::over)
       return false;
     if (std::exchange(backlog.linger, Linger::running) == Linger::running) return true;
     backlog.sent = {};
@@ -312,7 +377,8 @@ struct Worker {
     send(ctx, key, backlog.sent);
   }
 
-  // Sends the next delta once the replica includes the previous one, and tells the subscribers of any change.
+  // Sends the next delta once the replica includes the previous one, acknowledges the updates that it
+  // includes, and tells the subscribers of any change.
   void advance(Context& ctx, const std::string& key) {
     const auto found = backlogs.find(key);
     if (found != backlogs.end() && !is_pending(replica_of(ctx, key), found->second.sent)) {
@@ -323,8 +389,10 @@ struct Worker {
       } else if (!lingers(ctx, key, backlog)) {
         send_next(ctx, key, backlog);
       }
+      tells.release(ctx, [this](const std::string& told) { return committed(told); });
       answer_drains(ctx);
     }
+    answer_asks(ctx, key);
     if (subscriptions.has(key)) subscriptions.notify(ctx, value_of(ctx, key));
   }
 };

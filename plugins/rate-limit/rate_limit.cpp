@@ -40,7 +40,7 @@ struct RateLimit {
   void on(shoal::Context& ctx, const Acquire& acquire) const {
     const auto window = ctx.now().time_since_epoch() / ctx.settings<Settings>().window;
     const std::string key = "requests/" + acquire.client + "/" + std::to_string(window);
-    const auto update = data::Update::increment(key);
+    const data::Update update{.key = key, .consistency = data::Consistency::local};
     if (!ctx.expects_reply()) return ctx.tell<data::Replicator>(data::worker.id, update);
     ctx.ask<data::Replicator, &RateLimit::counted>(data::worker.id, update, {}, ctx.reply_token());
   }

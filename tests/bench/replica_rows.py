@@ -144,7 +144,9 @@ class Replicas(sharding_rows.Sharding):
         def rate(host, updates):
             began = time.perf_counter()
             for update in updates:
-                ask(host, "distributed-data", "update", {**update, "omit_value": True})
+                ask(
+                    host, "distributed-data", "update", {**update, "omit_value": True, "consistency": "local"}
+                )
             return len(updates) / (time.perf_counter() - began)
 
         def run(_):

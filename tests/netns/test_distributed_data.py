@@ -1,6 +1,6 @@
-"""Goal: hosts accept updates of distributed data during a split and a Kafka outage, and agree afterwards. A
-host that exits loses only what it has not synchronized. Method: hosts in network namespaces, whose journal is
-in a real Kafka."""
+"""Goal: hosts accept local updates of distributed data during a split and a Kafka outage, and agree
+afterwards. A host that exits loses only what it has not synchronized. Method: hosts in network namespaces,
+whose journal is in a real Kafka."""
 
 import unittest
 
@@ -36,6 +36,9 @@ class Faults(DataCase):
         self.count(*self.hosts)
         self.wait_counted(self.hosts, 3)
         return self.hosts
+
+    def update(self, host, key, operation, **fields):
+        return super().update(host, key, operation, consistency="local", **fields)
 
     def count(self, *hosts):
         for host in hosts:

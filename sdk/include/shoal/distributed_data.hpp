@@ -1,7 +1,7 @@
 #pragma once
 // The messages and the reply of the bundled module `distributed-data`, whose counters, sets, registers and
-// maps can be updated on every host. All are encoded as JSON. docs/guide/distributed-data.md describes the
-// module.
+// maps can be updated on every host. All are encoded as JSON, and `shoal_closed` makes an unknown field in a
+// message an error. docs/guide/distributed-data.md describes the module.
 //
 //   namespace data = shoal::distributed_data;
 //   ctx.ask<data::Replicator, &Page::counted>(data::worker.id, data::Update::increment("visits"));
@@ -29,6 +29,13 @@ SHOAL_ENUM(Kind, none, counter, set, (register_, "register"), map)
 enum class Operation { increment, add, remove, assign, put, erase };
 SHOAL_ENUM(Operation, increment, add, remove, assign, put, erase)
 
+// When an update is acknowledged.
+enum class Consistency {
+  committed,  // once it is in the journal
+  local,      // at once, so it is lost if its host crashes before it has synchronized
+};
+SHOAL_ENUM(Consistency, committed, local)
+
 // The message `update`. Its reply is a Value.
 struct Update {
   std::string key;  // 1 to 255 bytes
@@ -37,8 +44,10 @@ struct Update {
   std::string name{};  // of a set's element or a map's entry
   Any value{};
   bool omit_value = false;  // of the reply, which then does not grow with a set or a map
-  SHOAL_FIELDS(Update, key, operation, amount, name, value, omit_value)
-  SHOAL_DEFAULTED(Update, amount, name, value, omit_value)
+  Consistency consistency = Consistency::committed;
+  SHOAL_FIELDS(Update, key, operation, amount, name, value, omit_value, consistency)
+  SHOAL_DEFAULTED(Update, amount, name, value, omit_value, consistency)
+  using shoal_closed = void;
 
   // Updates a counter. The amount may be negative.
   static Update increment(const std::string& key, std::int64_t amount = 1) {
@@ -70,18 +79,21 @@ struct Update {
 struct Get {
   std::string key;
   SHOAL_FIELDS(Get, key)
+  using shoal_closed = void;
 };
 
 // The message `subscribe`. The entity `type` and `id` gets each new Value of the key as its `message`.
 struct Subscribe {
   std::string key, type, id, message;
   SHOAL_FIELDS(Subscribe, key, type, id, message)
+  using shoal_closed = void;
 };
 
 // The message `unsubscribe`.
 struct Unsubscribe {
   std::string key, type, id, message;
   SHOAL_FIELDS(Unsubscribe, key, type, id, message)
+  using shoal_closed = void;
 };
 
 // A key as one host sees it.

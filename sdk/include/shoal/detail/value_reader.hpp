@@ -270,18 +270,19 @@ class ValueReader {
     target.field_slots(slot.value, slots);
     Step& step = in_.enter();
     step.is_struct = true;
-    const std::uint64_t wanted = options_.input == Input::message ? target.name_filter : UINT64_MAX;
+    const bool skips_unknown = options_.input == Input::message && !target.is_closed;
+    const std::uint64_t wanted = skips_unknown ? target.name_filter : UINT64_MAX;
     FieldSet<fields_max> seen;
     std::size_t expected = 0;
     std::uint64_t index = 0;
     if constexpr (Parser::predicts_keys) {
-      if (options_.input == Input::message) index = read_known_keys(target, slots, step, seen) ? 1 : 0;
+      if (skips_unknown) index = read_known_keys(target, slots, step, seen) ? 1 : 0;
     }
     for (; in_.has_member(size, index); ++index) {
       const std::string_view name = in_.key_among(wanted);
       const std::size_t field = find_field(target, name, expected);
       if (field == field_count_max) {
-        if (options_.input == Input::message) {
+        if (skips_unknown) {
           in_.skip();
         } else {
           read_unknown(target, name);
@@ -375,10 +376,11 @@ class ValueReader {
     return field_count_max;
   }
 
-  // Handles a field of settings or stored data that the struct does not have.
+  // Handles a field that the struct does not have, and that may not be skipped.
   [[gnu::noinline, gnu::cold]] void read_unknown(const Target& target, std::string_view name) {
     std::string* preserved = nullptr;
     if (!target.is_removed(name)) {
+      if (options_.input == Input::message) fail_with_names("unknown field; expected one of: ", target);
       if (options_.input == Input::settings) in_.fail("there is no field '" + std::string(name) + "'");
       PreservedFields* owner = name.empty() ? nullptr : preserved_of_struct();
       if (owner == nullptr) fail_unpreserved(name);

@@ -102,6 +102,7 @@ struct Target {
   void (*field_slots)(void* value, ValueSlot* slots) = nullptr;
   bool (*is_removed)(std::string_view name) = nullptr;
   KnownKeys* known_keys = nullptr;
+  bool is_closed = false;  // an unknown field is an error even in a message
 
   // Anything that is represented by a number. Integers are passed in two's complement.
   std::int64_t min = 0;
@@ -251,12 +252,16 @@ constexpr Target make_number_target() {
 }
 
 template <class T>
+concept Closed = requires { typename T::shoal_closed; };
+
+template <class T>
 constexpr Target make_struct_target() {
   Target target{.kind = Target::Kind::object,
                 .names = field_names<T>,
                 .field_slots = &TargetFunctions<T>::field_slots,
                 .is_removed = &is_removed<T>,
-                .known_keys = &TargetFunctions<T>::known_keys};
+                .known_keys = &TargetFunctions<T>::known_keys,
+                .is_closed = Closed<T>};
   const auto add = [&]<class... F>(const F&... field) {
     const bool may_be_missing[] = {(is_optional<typename F::member_type> || is_defaulted<T>(field))..., true};
     for (std::size_t index = 0; index < sizeof...(F); ++index) {

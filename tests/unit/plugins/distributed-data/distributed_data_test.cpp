@@ -2,6 +2,7 @@
 // bound. Method: messages go through testkits into the linked module, and the test plays the network.
 #include <gtest/gtest.h>
 
+#include <array>
 #include <limits>
 #include <map>
 
@@ -227,6 +228,77 @@ TEST_F(DistributedData, AReplyCanOmitTheValue) {
   agree_on(R"(["x","y"])");
   EXPECT_EQ(reply_to({.key = "k", .operation = Operation::remove, .name = "z", .omit_value = true}),
             R"({"key":"k","kind":"set","value":null,"synchronized":true})");
+}
+
+TEST_F(DistributedData, AnUnknownFieldOrConsistencyIsRefusedAndKeepsThePendingUpdates) {
+  a.update(Update::increment("k"));
+  for (const auto& [message, fields, words] : std::vector<std::array<std::string, 3>>{
+           {"update", R"("operation":"increment","omitvalue":true)", "unknown field; expected one of: key, "},
+           {"update", R"("ammount":5,"operation":"increment")", "unknown field"},
+           {"update", R"("operation":"increment","consistency":"locl")", "one of: committed, local"},
+           {"get", R"("consistency":"local")", "unknown field"},
+           {"subscribe", R"("type":"screen","id":"p","message":"show","x":1)", "unknown field"},
+           {"unsubscribe", R"("type":"screen","id":"p","message":"show","x":1)", "unknown field"}}) {
+    const testkit::Turn turn = a.kit.ask("0", message, R"({"key":"k",)" + fields + "}");
+    EXPECT_EQ(turn.status, Status::undecodable) << fields;
+    EXPECT_NE(turn.error.find(words), std::string::npos) << turn.error;
+  }
+  agree_on("1");
+}
+
+TEST_F(DistributedData, AnAskIsAnsweredOnceItsUpdateIsCommitted) {
+  const testkit::Turn first = a.ask("update", Update::increment("k"));
+  const testkit::Turn second = a.ask("update", Update{.key = "k", .omit_value = true});
+  EXPECT_EQ(a.text("k"), "2");
+  EXPECT_FALSE(a.kit.reply_to(first));
+  ASSERT_EQ(a.kit.reload("0"), Status::ok);
+  a.commit(keys, "k");
+  EXPECT_EQ(a.kit.reply_to(first).value().body,
+            R"({"key":"k","kind":"counter","value":2,"synchronized":false})");
+  EXPECT_FALSE(a.kit.reply_to(second));
+  a.commit(keys, "k");
+  EXPECT_EQ(a.kit.reply_to(second).value().body,
+            R"({"key":"k","kind":"counter","value":null,"synchronized":true})");
+  EXPECT_TRUE(a.kit.reply_to(a.ask("update", Update::remove("other", "absent"))));
+}
+
+TEST_F(DistributedData, AnAskFailsIfAnotherKindIsMergedFirst) {
+  const testkit::Turn ask = a.ask("update", Update::increment("k"));
+  b.update(Update::add("k", "x"));
+  b.synchronize(keys, "k");
+  a.synchronize(keys, "k");
+  EXPECT_EQ(a.kit.reply_to(ask).value().status, Status::dead_letter);
+}
+
+TEST_F(DistributedData, LargeRepliesAreSpreadOverSeveralTurns) {
+  a.update(Update::put("k", "large", std::string(800 * 1024, 'x')));
+  testkit::Turn last;
+  for (int number = 0; number < 8; ++number) last = a.ask("update", Update::put("k", "small", number));
+  a.synchronize(keys, "k");
+  EXPECT_FALSE(a.kit.reply_to(last));
+  a.pass(1ms);
+  EXPECT_EQ(a.kit.reply_to(last).value().status, Status::ok);
+}
+
+TEST_F(DistributedData, TheAsksThatWaitAreBounded) {
+  for (int number = 0; number < 50'000; ++number) ASSERT_TRUE(a.ask("update", Update::increment("k")).ok());
+  expect_refusal(a.ask("update", Update::increment("k")), "50000 asks");
+  EXPECT_TRUE(a.update(Update::increment("k")).ok());
+}
+
+TEST_F(DistributedData, AReliableTellStaysStashedUntilItIsCommittedAndCountsOnce) {
+  const auto stashed_after_commit = [this] {
+    std::vector<bool> stashed;
+    for (const testkit::Turn& again : a.commit(keys, "k").caused) stashed.push_back(again.stashed);
+    return stashed;
+  };
+  for (int number = 0; number < 2; ++number) EXPECT_TRUE(a.tell_reliably(Update::increment("k")).stashed);
+  EXPECT_EQ(a.text("k"), "2");
+  EXPECT_EQ(stashed_after_commit(), (std::vector{false, true}));
+  EXPECT_EQ(stashed_after_commit(), (std::vector{false}));
+  EXPECT_TRUE(a.tell_reliably(Update::increment("k")).stashed);
+  EXPECT_FALSE(a.tell_reliably({.key = "k", .consistency = Consistency::local}).stashed);
+  agree_on("4");
 }
 
 TEST_F(DistributedData, TheKeysThatWaitAreBounded) {

@@ -22,7 +22,8 @@ class TestHost {
       : kit("distributed-data", {.config = {{"allow", testkit::Json{R"(["screen/show"])"}}},
                                  .now = testkit::KitOptions{}.now + clock_error,
                                  .seed = seed,
-                                 .workers = 1}) {
+                                 .workers = 1,
+                                 .time = testkit::TimeFrom::timestamp}) {
     kit.replicas()[key_type] = {};
   }
 
@@ -30,24 +31,33 @@ class TestHost {
   testkit::Turn ask(const char* name, const Message& message) {
     return note(kit.ask("0", name, encode(json, message)));
   }
-  testkit::Turn update(const Update& update) { return ask("update", update); }
+  testkit::Turn update(Update update) {
+    update.consistency = Consistency::local;
+    return ask("update", update);
+  }
+  // A timed record has an origin, as a reliable tell has.
+  testkit::Turn tell_reliably(const Update& update) {
+    return note(kit.record("update", {.key = "0", .value = encode(json, update)}));
+  }
   Value get(const std::string& key) { return ask("get", Get{key}).reply.value().as<Value>(json); }
   std::string text(const std::string& key) { return encode(json, get(key).value); }
 
-  void receive_replica(const std::string& key, const std::string& state) {
+  testkit::Turn receive_replica(const std::string& key, const std::string& state) {
     kit.replicas()[key_type][key] = state;
-    ask("changed", Change{key_type, key});
+    return ask("changed", Change{key_type, key});
   }
   void pass(Milliseconds time) {
     for (const testkit::Turn& turn : kit.advance(time)) note(turn);
   }
 
-  // Delivers this host's deltas of the key, and brings back its replica, until none is left.
+  // Delivers this host's deltas of the key, and brings back its replica.
+  testkit::Turn commit(testkit::Kit& keys, const std::string& key) {
+    for (const testkit::Ask& delta : std::exchange(outbox, {})) keys.ask(delta.id, "merge", delta.body);
+    return receive_replica(key, keys.describe(key));
+  }
   void synchronize(testkit::Kit& keys, const std::string& key) {
-    do {
-      for (const testkit::Ask& delta : std::exchange(outbox, {})) keys.ask(delta.id, "merge", delta.body);
-      receive_replica(key, keys.describe(key));
-    } while (!outbox.empty());
+    do commit(keys, key);
+    while (!outbox.empty());
   }
 
   testkit::Kit kit;
