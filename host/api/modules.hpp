@@ -214,7 +214,7 @@ inline constexpr Endpoint<RollBackModule, ModuleAnswer> roll_back_module{{
     .method = Method::post,
     .path = "/v1/modules/{id}/rollback",
     .id = "rollBackModule",
-    .summary = "Roll back to the previous file, allowing every loss except reset",
+    .summary = "Roll back to the previous file, allowing every loss except reset and stored-data",
     .access = Access::change,
     .right = Right::admin,
     .responses = {module_change_accepted},

@@ -161,10 +161,12 @@ void add_losses(const Command& command, std::vector<std::string>& allowed) {
       "Losses:\n"
       "  one-way       the new file cannot write the old state version, so no rollback is possible\n"
       "  dead-letters  the new file lacks a message or a handler, or adds a message at a share below 100\n"
-      "  reset         entities that cannot switch start empty; durable ones are parked with their state\n"
+      "  reset         entities that cannot switch start empty; durable ones keep their state, and wait\n"
+      "  stored-data   the new file could miss or misread what is stored\n"
       "  drop-type     the new file lacks a type, whose shards are closed\n"
       "  failures      the new file is meant to fail more turns: they are dead letters, and cause no "
       "rollback\n"
+      "  end-trial     the load ends a trial that has evidence against the running version\n"
       "Waits until the entities have switched, and for the last step of a promotion. Exit code 1 if the\n"
       "result is not the requested one. Interrupting the command does not cancel the change.");
 }

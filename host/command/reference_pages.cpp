@@ -157,7 +157,7 @@ std::string metrics_reference() {
                                "that a host does not have or does\n"
                                "not know yet has no sample. Entity ids are never labels. See "
                                "[Monitoring](../operations/monitoring.md) for alerts.\n\n"
-                               "A module's own counters and gauges appear as `shoal_module_NAME`, with the "
+                               "A module's own metrics appear as `shoal_module_NAME`, with the "
                                "labels `module` and `generation`.\n"
                                "Each generation counts from 0.\n");
   const std::vector<management::MetricDescription> metrics = management::describe_metrics();

@@ -37,7 +37,7 @@ management::HealthIssue blocking_issue(const engine::OpenType& type) {
                              "types.{1}.blocking_warning",
                              status->threads, type.name),
       .next_step = fmt::format(
-          "check what blocks them (`shoal status`), or raise types.{}.blocking_threads and restart the host",
+          "check what blocks them (`shoal status`), or raise types.{}.blocking_threads in the application",
           type.name),
       .type = type.name};
 }
