@@ -1,14 +1,14 @@
-# shoal_precompile_sdk(FOLDER…): the modules that shoal_add_module has defined in these folders and below them
-# share one precompiled header of the SDK, if they use the JSON codec. Parsing takes a third of their time.
-function(shoal_precompile_sdk)
-  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    return()
-  endif()
+# Test modules that use the JSON codec share one precompiled header. Parsing takes a third of their time.
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   shoal_precompiled_target(sdk <shoal/shoal.hpp> <shoal/json.hpp>)
   target_link_libraries(precompiled_sdk PRIVATE shoal::json)
   target_compile_definitions(precompiled_sdk PRIVATE SHOAL_COMPILED_CODEC_JSON)
   set_target_properties(precompiled_sdk PROPERTIES VISIBILITY_INLINES_HIDDEN ON)
+endif()
 
+# shoal_precompile_sdk(FOLDER…): gives that header to the modules that shoal_add_module has defined in these
+# folders and below them.
+function(shoal_precompile_sdk)
   set(folders ${ARGN})
   while(folders)
     list(POP_FRONT folders folder)

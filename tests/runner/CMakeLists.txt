@@ -25,7 +25,13 @@ function(shoal_test name)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS} shoal_options test_main)
+  if("shoal::testkit" IN_LIST ARG_LINKS AND TARGET compiled_testkit)
+    set(ARG_PRECOMPILED sdk_tests)
+  endif()
   shoal_precompiled(${name} ${ARG_PRECOMPILED})
+  if(TARGET compiled_testkit)  # see compiling/shared_objects.cmake
+    target_link_libraries(${name} PRIVATE precompiled_${ARG_PRECOMPILED}_unoptimized)
+  endif()
 
   math(EXPR timeout "5 * ${ARG_TIMEOUT} * ${SHOAL_TEST_TIME}")
   list(FILTER sources INCLUDE REGEX "_test\\.cpp$")

@@ -1,6 +1,5 @@
 # The OpenAPI documents of entity types, and public tools that use them.
-shoal_test_module(shapes SOURCE shapes_module.cpp)
-target_link_libraries(test_module_shapes PRIVATE shoal::json shoal::msgpack)
+shoal_test_module(shapes SOURCE shapes_module.cpp JSON)
 
 shoal_process_tests(openapi SUBJECTS documents LONG public_tools TIMEOUT 300
   ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>

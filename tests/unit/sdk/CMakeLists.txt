@@ -47,9 +47,6 @@ shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
 target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")
 
-if(NOT TARGET shoal_test_modules)
-  add_subdirectory(${PROJECT_SOURCE_DIR}/tests/modules/fixtures ${CMAKE_BINARY_DIR}/tests/modules/fixtures)
-endif()
 shoal_test(sdk_allocation_test LABEL unit
            SOURCES allocation_test.cpp allocation_json_test.cpp strategy_laws_test.cpp
            LINKS shoal::testkit shoal_sharding ${CMAKE_DL_LIBS})

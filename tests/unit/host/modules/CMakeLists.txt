@@ -1,7 +1,3 @@
-if(NOT TARGET shoal_test_modules)
-  add_subdirectory(${PROJECT_SOURCE_DIR}/tests/modules/fixtures ${CMAKE_BINARY_DIR}/tests/modules/fixtures)
-endif()
-
 shoal_test(modules_test LABEL unit
            SOURCES check_test.cpp config_view_test.cpp elf_check_test.cpp event_table_test.cpp
                    handshake_test.cpp module_directories_test.cpp module_file_test.cpp noexec_test.cpp
