@@ -25,6 +25,18 @@ print(os.path.realpath(sys.executable))
 print(platform.python_version())
 print(shoal_launcher.variables("")["PYSHOAL_LIBRARY"])
 """
+# About half of the packages' code is their own tests and Pygments' lexers, which need no bytecode. Like pip,
+# this ignores a file that does not compile.
+INSTALL = """
+"$1" -m venv "$0" && shift && "$0/bin/pip" install --quiet --no-compile "$@" || exit
+"$0/bin/python" -m compileall -qq -x '/site-packages/.*/(tests|lexers)/' "$0/lib" || true
+"""
+# The SDK gets bytecode, as from pip. With PYTHONDONTWRITEBYTECODE, every process would compile it again.
+PREPARE = """
+import compileall, json, sys, shoal_launcher as launcher
+compileall.compile_dir(sys.argv[1], quiet=2)
+print(json.dumps(launcher.variables(sys.argv[1]) | launcher.conda_variables(sys.argv[2])))
+"""
 
 
 def interpreter(has_host):
@@ -51,13 +63,10 @@ def activate(*packages, has_host=True):
     print(f"testing with Python {version}", file=sys.stderr, flush=True)
     words = [path, *PACKAGES, *packages]
     name = f"python-{version}-" + hashlib.sha256(" ".join(words).encode()).hexdigest()[:8]
-    script = '"$1" -m venv "$0" && shift && "$0/bin/pip" install --quiet "$@"'
-    python = requirements.fetched(name, lambda folder: ["sh", "-c", script, folder, *words]) / "bin/python"
+    python = requirements.fetched(name, lambda folder: ["sh", "-c", INSTALL, folder, *words]) / "bin/python"
     package = pathlib.Path(os.environ["SHOAL_PYTHON_BRIDGE"]).absolute().parent
-    code = "import json, sys, shoal_launcher as launcher\n"
-    code += "print(json.dumps(launcher.variables(sys.argv[1]) | launcher.conda_variables(sys.argv[2])))"
     program = os.environ.get("SHOAL_BINARY", "true")
-    variables = subprocess.check_output([python, "-B", "-c", code, package, program], cwd=SDK)
+    variables = subprocess.check_output([python, "-B", "-c", PREPARE, package, program], cwd=SDK)
     os.environ.update(json.loads(variables), PYTHONPATH=str(package.parent))
     return python
 
