@@ -266,8 +266,9 @@ struct AddBody {
   void operator()(const journal::LightBegin& begin) const { object["settings"] = begin.settings; }
   void operator()(const journal::LightEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Annotation& annotation) const {
-    constexpr std::array kinds{"parked",     "dropping_rows", "reordered", "receiver",
-                               "lost_timer", "resets",        "horizon"};
+    constexpr std::array kinds{"parked", "dropping_rows", "reordered", "receiver", "lost_timer",
+                               "resets", "horizon",       "published", "remains"};
+    static_assert(kinds.size() == static_cast<std::size_t>(journal::AnnotationKind::remains) + 1);
     object[kinds.at(static_cast<std::size_t>(annotation.kind))] = {
         {"name", management::percent_encode(annotation.name)}, {"value", annotation.value}};
   }
