@@ -5,9 +5,10 @@ add_executable(compat_formats)
 target_link_libraries(compat_formats PRIVATE compat_samples)
 shoal_add_module(compat_shelf SOURCES shelf_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(compat_meter SOURCES meter_module.cpp LINKS shoal::json shoal::msgpack)
+shoal_add_module(compat_post SOURCES post_module.cpp LINKS shoal::json shoal::msgpack)
 add_executable(compat_sdk_formats sdk_formats.cpp)
 target_link_libraries(compat_sdk_formats PRIVATE compat_meter_linked shoal::testkit ${CMAKE_DL_LIBS})
-foreach(target compat_samples compat_shelf_linked compat_meter_linked compat_sdk_formats)
+foreach(target compat_samples compat_shelf_linked compat_meter_linked compat_post_linked compat_sdk_formats)
   target_compile_options(${target} PRIVATE -O0)
 endforeach()
 
@@ -31,6 +32,7 @@ set(programs SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_FORMATS=$<TARGET_FILE:compa
              SHOAL_SDK_FORMATS=$<TARGET_FILE:compat_sdk_formats>
              SHOAL_PYTHON_BRIDGE=$<TARGET_FILE:shoal_python>
              SHOAL_SHELF_MODULE=$<TARGET_FILE:compat_shelf> SHOAL_METER_MODULE=$<TARGET_FILE:compat_meter>
+             SHOAL_POST_MODULE=$<TARGET_FILE:compat_post>
              SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>
              SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> CC=${CMAKE_C_COMPILER})
 shoal_process_tests(compat SUBJECTS releases kafka_releases TIMEOUT 600 ENVIRONMENT ${programs})

@@ -17,6 +17,7 @@
 #include "host/engine/replicas/pull_wire.hpp"
 #include "host/engine/shard_log/transactional_emits.hpp"
 #include "host/engine/shard_tables/stored_keys.hpp"
+#include "host/engine/shard_tables/stored_timers.hpp"
 #include "host/engine/shard_tables/tell_windows.hpp"
 #include "host/engine/turns/crash.hpp"
 #include "host/engine/turns/forwarded_record.hpp"
@@ -207,6 +208,8 @@ void print_files() {
     StoreMark indexed;
     indexed.index = {7, Sequence(5)};
     print("store.mark.index", mark_value(shard, indexed));
+    indexed.resume = {.begin = Sequence(4), .log = {.erased_ms = 1'708, .earlier_erased_ms = 1'709}};
+    print("store.mark.erased", mark_value(shard, indexed));
   }
   print("store.state", state_key(shard, "a") + state_value(state_key(shard, "a"), {"a", 1, 2, "state"}));
   sample("manifest",
@@ -483,6 +486,16 @@ void print_bodies() {
                           .event_time_ms = 6,
                           .behind = journal::Behind{7}});
   print("ask", ask);
+  if (cluster::active_version() >= stored_timers_version) print("timer", reminder_of_timer("name"));
+  if (are_forwards_merged()) print("forwarded.type", forward_type_of(1, Partition{2}));
+  if (cluster::active_version() < stored_keys_version) return;
+  for (const RequestState state : {RequestState::replied, RequestState::deferred}) {
+    const RequestEntry entry{5, 0, {state, SHOAL_STATUS_NOT_FOUND, SHOAL_CODEC_JSON, "body"}};
+    StoredKeys::for_each_item({{"a", RequestKey{1, 2}}, 3, 4}, entry, [&](const journal::Reminder& item) {
+      print(fmt::format("key.{}{}", static_cast<int>(state), item.due_ms),
+            fmt::format("{}={}", item.name, item.payload));
+    });
+  }
 }
 
 void print_dead_letters() {

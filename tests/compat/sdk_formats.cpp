@@ -1,9 +1,11 @@
-// Usage: compat_sdk_formats SHELF_MODULE. Prints a line "NAME HEX" for each state and row that
-// this module and the linked meter write.
+// Usage: compat_sdk_formats SHELF_MODULE [POST_MODULE]. Prints a line "NAME HEX" for each state and row that
+// these modules and the linked meter write.
 #include <dlfcn.h>
 
 #include <cstdio>
 
+#include "shoal/json.hpp"
+#include "shoal/referenced.hpp"
 #include "shoal/testkit/kit.hpp"
 
 namespace {
@@ -46,10 +48,26 @@ void print_operators() {
   print_entity(kit);
 }
 
+void print_joins(const char* path) {
+  {
+    Kit kit("crate", {.module = load(path), .time = shoal::testkit::TimeFrom::timestamp});
+    kit.tell("one", "fill", "{}");
+    for (const std::string text : {"L", "R", "seen"})
+      kit.record("scan", {.key = "one", .value = R"({"text":")" + text + "\"}"});
+    print_entity(kit);
+  }
+  Kit kit("courier", {.module = load(path)});
+  kit.tell("one", "put", R"({"text":"Ada"})");
+  const shoal::JoinRequest request{shoal::detail::JoinAction::subscribe, "crate", "courier", "two", 3};
+  kit.tell("one", "join-request", shoal::encode(shoal::json, request));
+  print_entity(kit);
+}
+
 }  // namespace
 
 int main(int count, char** arguments) {
-  if (count != 2) return 2;
+  if (count < 2) return 2;
   print_collections(arguments[1]);
   print_operators();
+  if (count > 2) print_joins(arguments[2]);
 }

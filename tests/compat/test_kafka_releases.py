@@ -1,6 +1,8 @@
 """Goal: the Kafka log opens what every release has stored. Method: the frozen topics and exports in
 releases/, on a real broker."""
 
+import shutil
+import subprocess
 import unittest
 
 import samples
@@ -25,16 +27,29 @@ class KafkaReleases(unittest.TestCase):
 
         samples.check_every_release(self, check)
 
+    def test_a_host_continues_with_what_version_4_stores(self):
+        def check(release):
+            if int(samples.version_of(release)) < samples.POST_VERSION:
+                return
+            for log in ("file", "kafka"):
+                with samples.Broker() as broker, samples.PostHost(broker, log=log) as host:
+                    samples.unpack(release, "post", host)
+                    dump = subprocess.check_output([host.program, "journal", "dump", host.folder / "journal"])
+                    for name in (b"resets", b"horizon", b"published", b"remains", b"expires_ms"):
+                        self.assertIn(b'"%s"' % name, dump)
+                    if log == "kafka":
+                        shutil.rmtree(host.folder / "data")
+                        host.journal("import", "--from", host.folder / "export")
+                    host.check()
+
+        samples.check_every_release(self, check)
+
     def test_raising_the_version_publishes_no_state_again(self):
         tables = {**samples.APPLICATION, "sinks": [{"name": "states", "topic": "states"}]}
 
         def publish(kind):
             tables[f"types.{kind}"] = {**tables[f"types.{kind}"], "publish": "states"}
-            succeed("apply", host.write_application(tables), "--yes")
-
-        def succeed(*words):
-            code, *text = host.shoal(*words)
-            self.assertEqual(0, code, text)
+            host.succeed("apply", host.write_application(tables), "--yes")
 
         def existing():
             return sorted(
@@ -49,7 +64,7 @@ class KafkaReleases(unittest.TestCase):
             publish("register")
             host.add("third")
             host.wait_equal([False] * 3, existing, "the registers' changes")
-            succeed("cluster", "raise-version", samples.VERSION)
+            host.succeed("cluster", "raise-version", samples.VERSION)
             publish("plain")
             host.wait(lambda: True in existing(), "the other type's state is published")
             host.add("fourth")

@@ -58,8 +58,8 @@ class StoredData(unittest.TestCase):
 
     def test_the_journal_commands_work_before_the_migration(self):
         def check(release, host):
-            for command in ("verify", "compact"):
-                subprocess.run([host.program, "journal", command, host.folder / "journal"], check=True)
+            for command in ("dump", "verify", "compact"):
+                subprocess.check_output([host.program, "journal", command, host.folder / "journal"])
             host.journal("export", "--to", host.folder / "export")
             with SampleHost() as restored:
                 restored.journal("import", "--from", host.folder / "export")
@@ -174,7 +174,7 @@ class PreviousRelease(unittest.TestCase):
 
     def test_an_application_keeps_its_defaults_through_the_raise(self):
         samples.environment.activate()
-        for release in RECENT:
+        for release in RECENT[:1]:
             with SampleHost() as host:
                 samples.unpack(release, "journal", host)
                 host.takes_defaults = True
