@@ -325,8 +325,14 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
   if (!fits) return std::exchange(pending.done, {})(fits.error());
   pending.outcome.plan = {newest, pending.revision.number, false, std::move(drafted.value().changes)};
   note_ended_trials(*options_.deployer, statuses, pending.revision, pending.outcome);
+  // A new file that has hung in the discovery would delay a start again, and could not be compared either.
+  const auto is_undiscovered = [&](const deployment::Target& target) {
+    return target.since > newest && takes_defaults(change, version_with(statuses)) &&
+           !pending.discovery.contains(target.module);
+  };
   const bool is_checked = change.care == Change::Care::full ||
-                          (change.care == Change::Care::cold && newest > 0 && !change.is_dry_run);
+                          (change.care == Change::Care::cold && newest > 0 && !change.is_dry_run &&
+                           std::ranges::none_of(pending.revision.targets, is_undiscovered));
   if (change.file_version && !change.is_dry_run) {
     ApplicationPlan& plan = pending.outcome.plan;
     const std::string unaccepted = find_missing_consents(change, plan);
