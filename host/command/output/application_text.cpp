@@ -62,12 +62,14 @@ std::string changes_text(const std::vector<ApplicationChange>& changes, std::str
 std::string consents_text(const management::ApplicationPlan& plan, std::string_view verb) {
   std::string text;
   for (const std::string& consent : plan.missing_consents) {
-    text += fmt::format("{} {}\n", verb, cell(consent));
+    std::string losses;
     for (const ApplicationChange& change : plan.changes) {
       for (std::size_t index = 0; index < std::min(change.consents.size(), change.losses.size()); ++index) {
-        if (change.consents[index] == consent) text += fmt::format("  {}\n", cell(change.losses[index]));
+        const std::string line = fmt::format("  {}\n", cell(change.losses[index]));
+        if (change.consents[index] == consent && losses.find(line) == std::string::npos) losses += line;
       }
     }
+    text += fmt::format("{} {}\n{}", verb, cell(consent), losses);
   }
   return text;
 }
