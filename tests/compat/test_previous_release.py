@@ -1,6 +1,7 @@
 """Goal: a cluster of the previous release upgrades to this build, and loses nothing. Method: three hosts and
 their C++ and Python modules are built from that release's commit. With either journal, they go forward, half
-back and forward again, and raise a new version, while clients call them and records flow through a broker."""
+back and forward again, and raise a new version, while clients call them and records flow through a broker.
+The application sets none of the keys whose defaults have changed, and is probed for them at each step."""
 
 import collections
 import concurrent.futures
@@ -12,6 +13,7 @@ import shutil
 import subprocess
 import tempfile
 import threading
+import time
 import unittest
 from unittest import mock
 
@@ -23,9 +25,10 @@ import topics
 import traffic
 from broker import Broker, free_ports
 from callers import Callers
-from cluster_hosts import shoal_host
+from cluster_hosts import SECONDS, Cluster, shoal_host
 from rounds_case import KEYS, RoundsCase
 from samples import SampleHost, environment
+from shared_shards import SharedShards, homes_of
 
 OLD, NEW = str(previous_release.LAUNCHER), shoal_host.SHOAL
 NEW_VERSION = samples.VERSION
@@ -34,11 +37,14 @@ NEXT_STEP = f"shoal cluster raise-version {NEW_VERSION}"
 # The bank and the tally keep their old builds until the version has been raised.
 REBUILT = [shoal_host.DURABLE_MODULE, previous_release.MODULES[1], os.environ["SHOAL_METER_MODULE"]]
 TALLY = pathlib.Path(__file__).with_name("tally.py")
-PYTHON_SHARDS = {"tally": 3, "total": 1}
+FORMER = TALLY.with_name("former.py")
+PYTHON_SHARDS = {"tally": 3, "total": 1, "ticker": 1}
+UNDECIDED = ["scratch", "relay"]  # these types have no `durability`
+OLD_MS = 1_000_000_000_000  # far beyond the retention of the topic `echoes`
 FED = [f"fed{number}" for number in range(8)]
 METERS = [str(number) for number in range(3)]
 # The partitions differ from the shards, so hosts forward records and watermarks to each other.
-TOPICS = {"adds": 3, "readings": 1, "alerts": 1, "late": 1}
+TOPICS = {"adds": 3, "readings": 1, "alerts": 1, "late": 1, "pings": 1, "begin": 1}
 TIME = {"time": "timestamp", "lateness": "0s", "idle_after": "never", "dead_letter_topic": "late"}
 
 
@@ -46,32 +52,48 @@ def modules(files):
     return {"modules": [{"path": str(file)} for file in files]}
 
 
-def application(tally):
-    tables = {**traffic.tables(), **modules([*previous_release.MODULES, tally])}
+def application(*bundles):
+    tables = {**traffic.tables(), **modules([*previous_release.MODULES, *bundles])}
+    tables |= {f"types.{name}": {"shards": 1} for name in UNDECIDED}
     for name, shards in PYTHON_SHARDS.items():
         tables[f"types.{name}"] = {"durability": "state", "shards": shards, "partitioner": "murmur2"}
     tables["types.account"].update(partitioner="murmur2", outputs="exactly_once")
     tables["types.meter"] = {"durability": "state", "shards": len(METERS), "partitioner": "number"}
+    idle = {"time": "timestamp", "lateness": "0s", "idle_after": "1s"}
     tables["sources"] = [
+        *({"name": name, "topics": ["pings"], "type": name, "message": "ping"} for name in UNDECIDED),
+        {"name": "begin", "topics": ["begin"], "type": "ticker", "message": "begin", **idle},
         {"name": "adds", "topics": ["adds"], "type": "account", "message": "add"},
         {"name": "tallies", "topics": ["adds"], "type": "tally", "message": "add"},
         {"name": "readings", "topics": ["readings"], "type": "meter", "message": "reading", **TIME},
     ]
-    return {**tables, "sinks": [{"name": "alerts", "topic": "alerts"}]}
+    return {**tables, "sinks": [{"name": name, "topic": name} for name in ("alerts", "echoes")]}
+
+
+class PartlyDurableShards(SharedShards):
+    def wait_taken_by(self, hosts):
+        """A shard without a log moves only when its member has been downed."""
+
+        def homes():
+            return {home for (kind, _), home in homes_of(hosts[0]).items() if kind not in UNDECIDED}
+
+        self.wait(lambda: set() < homes() <= {host.name for host in hosts}, "the durable shards have moved")
 
 
 class FromPreviousRelease(UpgradeCase):
-    old_program, new_version = OLD, NEW_VERSION
+    old_program, new_version, shards_class = OLD, NEW_VERSION, PartlyDurableShards
 
     def setUp(self):
         self.bootstrap = self.enterContext(Broker()).bootstrap
         topics.create(self.bootstrap, TOPICS, {"retention.ms": "-1"})
+        topics.create(self.bootstrap, {"echoes": 1}, {"retention.ms": "86400000"})
+        topics.produce(self.bootstrap, "begin", [("one", "{}")])
         self.producer = topics.producer(self.bootstrap)
         self.readings = []
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def pack_tally(self, program, name):
-        subprocess.run([program, "pack", TALLY, "--output", self.folder / name], check=True)
+    def pack(self, program, source, name):
+        subprocess.run([program, "pack", source, "--output", self.folder / name], check=True)
         return self.folder / name
 
     @contextlib.contextmanager
@@ -133,15 +155,77 @@ class FromPreviousRelease(UpgradeCase):
         self.send_reading(self.readings[-1], 1000 * len(self.readings))
         self.wait_notes("ordered", self.readings[:-1])
 
+    def show(self, kind):
+        code, answer = self.shards.anyone().ask(kind, "one", "show")
+        if code != 200:
+            raise OSError(answer)
+        return answer
+
+    def ping(self):
+        self.producer.produce("pings", "{}", "one", timestamp=OLD_MS)
+        self.assertEqual(0, self.producer.flush(120))
+
+    def pings_after_a_failure(self):
+        self.shards.wait(lambda: self.show("scratch") > 0 or self.ping(), "a ping arrives")
+        self.shards.wait(lambda: self.shards.anyone().ask("scratch", "one", "fail")[0] == 500, "a turn fails")
+        return self.shards.wait(lambda: [self.show("scratch")], "the pings")[0]
+
+    def check_former_defaults(self):
+        def echoes():
+            return topics.watermarks(self.bootstrap, "echoes")[0]
+
+        before, now_ms = echoes(), time.time() * 1000
+        self.ping()
+        self.shards.wait(lambda: echoes() > before, "an emit that is older than the retention is sent")
+        self.assertLessEqual({one.timestamp_ms for one in topics.read(self.bootstrap, "echoes")}, {OLD_MS})
+        self.shards.wait(lambda: self.pings_after_a_failure() == 0, "a failed turn loses the state")
+        self.shards.wait(lambda: self.show("ticker") > now_ms, "an idle partition follows the clock")
+
+    def check_meaning(self):
+        self.advance_event_time()
+        self.check_former_defaults()
+
+    def plan_of_the_former_file(self, host):
+        """It changes exactly the defaults, once it says where the type that becomes durable continues."""
+        tables = shoal_host.application_of(self.tables)
+        self.assertRegex(
+            host.apply(tables, code=1), 'type scratch becomes durable.*lost_journal = "continue"'
+        )
+        scratch, *others = tables["sources"]
+        tables["sources"] = [{**scratch, "lost_journal": "continue"}, *others]
+        code, plan, _ = host.shoal("apply", host.write_application(tables))
+        self.assertEqual(3, code, plan)
+        changes = [f"type {name} durability none -> state" for name in UNDECIDED]
+        changes += [f"source {name} idle_partitions clock -> exclude" for name in ("begin", "readings")]
+        changes += [f"sink {name} timestamp event -> auto" for name in ("alerts", "echoes")]
+        listed = [" ".join(line.split()[1:7]) for line in plan.splitlines() if line[0] in "+-~"]
+        self.assertCountEqual([*changes, "source scratch lost_journal hold -> continue"], listed, plan)
+        self.assertRegex(plan, r"needs --allow reset\n  .*type scratch.*\n\S")
+        return tables
+
+    def save_and_replace(self, host, former, bundle):
+        file = pathlib.Path(host.write_application(shoal_host.application_of(self.tables)))
+        self.assertEqual(0, host.shoal("app", "save", file)[0])
+        self.assertEqual(0, host.shoal("apply", file)[0])
+        file.write_text(file.read_text("utf-8").replace(former.name, bundle.name), "utf-8")
+        code, *text = host.shoal("apply", file, "--yes", "--wait", "4m", seconds=300)
+        self.assertEqual(0, code, text)
+
+    def take_the_new_defaults(self, host, tables):
+        host.apply(tables, "--allow", "reset")
+        self.assertGreater(self.pings_after_a_failure(), 0)
+        self.ping()
+        self.shards.wait(lambda: "retention of its topic" in host.shoal("why")[1], "the old emit is held")
+
     def roll(self, program, *hosts):
         for host in hosts:
             self.change(host, program)
-            self.advance_event_time()
+            self.check_meaning()
 
     def kill(self, host):
         self.shards.kill(host)
         self.clients.run_on(self.shards.running)
-        self.advance_event_time()
+        self.check_meaning()
 
     def exported_shapes(self, host):
         """The exit code and the output of a comparison with an export."""
@@ -150,15 +234,15 @@ class FromPreviousRelease(UpgradeCase):
         return host.run_with_configuration("module", "check", REBUILT[0], "--against", export)
 
     def upgrade(self, journal):
-        tally = self.pack_tally(OLD, "old.shoal")
-        tables = {**application(tally), **journal, "kafka": {"bootstrap_servers": self.bootstrap}}
+        tally, former = self.pack(OLD, TALLY, "old.shoal"), self.pack(OLD, FORMER, "former.shoal")
+        tables = {**application(tally, former), **journal, "kafka": {"bootstrap_servers": self.bootstrap}}
         folders = sorted({os.path.dirname(file) for file in (*previous_release.MODULES, *REBUILT, tally)})
-        shard_count = traffic.SHARDS + len(METERS) + sum(PYTHON_SHARDS.values())
-        cluster, shards = self.start(tables, shard_count, module_directories=folders)
+        shard_count = traffic.SHARDS + len(METERS) + sum(PYTHON_SHARDS.values()) + len(UNDECIDED)
+        cluster, shards = self.start(tables, shard_count, module_directories=folders, takes_defaults=True)
         a, b, c = cluster.hosts
         with traffic.Traffic(shards) as self.clients, Callers(cluster.hosts) as callers, self.records_flow():
             self.clients.run_on(shards.running)
-            self.advance_event_time()
+            self.check_meaning()
             self.roll(NEW, a, b, c)
             self.assertEqual(HAS_NEW_VERSION, NEXT_STEP in a.shoal("why")[1])
             self.roll(OLD, c, b)
@@ -168,13 +252,14 @@ class FromPreviousRelease(UpgradeCase):
             self.kill(b)
             self.roll(NEW, b, c)
 
-            self.tables.update(modules([*REBUILT, tally]))
+            self.tables.update(modules([*REBUILT, tally, former]))
             a.apply(shoal_host.application_of(self.tables))
-            self.advance_event_time()
+            self.check_meaning()
             self.raise_version(b)
             for host in cluster.hosts:
                 host.wait_equal(int(NEW_VERSION), lambda: host.cluster()["cluster_version"], "the version")
             a.wait(lambda: self.exported_shapes(a)[0] == 0, "the journal has the shapes")
+            self.check_meaning()
 
             shards.leave(c)
             if HAS_NEW_VERSION:
@@ -183,9 +268,14 @@ class FromPreviousRelease(UpgradeCase):
             shards.join()
             shards.kill_coordinator()
             self.clients.run_on(shards.running)
-            self.tables.update(modules([*REBUILT, self.pack_tally(NEW, "new.shoal")]))
-            a.apply(shoal_host.application_of(self.tables))
-            self.advance_event_time()
+            self.check_meaning()
+            with_new_defaults = self.plan_of_the_former_file(a)
+            repacked = self.pack(NEW, TALLY, "new.shoal")
+            self.save_and_replace(a, tally, repacked)
+            self.check_meaning()
+        shards.kill_all()  # the hosts' files are still those of the previous release
+        self.check_meaning()
+        self.take_the_new_defaults(a, with_new_defaults | modules([*REBUILT, repacked, former]))
         self.send_reading("tick", 99_000)
         self.wait_notes("custom", ["".join(self.readings)])
         self.clients.check()
@@ -198,6 +288,48 @@ class FromPreviousRelease(UpgradeCase):
 
     def test_with_the_kafka_log(self):
         self.upgrade({"journal": {"log": "kafka"}})
+
+
+class WithoutAJournal(UpgradeCase):
+    """The hosts' files give no type a durability, and leave `journal.mode` to its default."""
+
+    new_version = NEW_VERSION
+
+    def setUp(self):
+        self.tables = {**modules(previous_release.MODULES[:1]), "types.register": {"shards": 3}}
+
+    def restart(self, hosts, program):
+        for host in hosts:
+            if host.process is not None:
+                self.assertEqual(0, host.stop(SECONDS))
+        for host in hosts:
+            host.program = program
+            host.start()
+        for host in hosts:
+            host.wait_ready(SECONDS)
+
+        def loses_state():
+            answers = [host.ask("register", "0", "add", {"by": 1, "then": then}) for then in ("", "fail", "")]
+            return [code for code, _ in answers] == [200, 500, 200] and answers[2][1]["changes"] == 1
+
+        host.wait(loses_state, "a failed turn loses the state")
+
+    def upgrade(self, hosts):
+        self.restart(hosts, OLD)
+        for program in (NEW, OLD, NEW):
+            for host in hosts:
+                self.restart([host], program)
+        self.raise_version(hosts[0])
+        self.restart(hosts[:1], NEW)
+        self.restart(hosts, NEW)
+
+    def test_a_standalone_host(self):
+        self.upgrade([self.enterContext(shoal_host.Host(self.tables, takes_defaults=True))])
+
+    def test_a_cluster(self):
+        cluster = Cluster("ab", seeds=2, tables=self.tables, takes_defaults=True)
+        self.addCleanup(cluster.close)
+        self.upgrade(cluster.hosts)
 
 
 class WithForwardedRecords(RoundsCase, UpgradeCase):

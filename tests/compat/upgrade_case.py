@@ -19,6 +19,8 @@ def both_versions(new_version):
 class UpgradeCase(unittest.TestCase):
     """A subclass sets `old_program`, and `new_version`, the first one that this program does not support."""
 
+    shards_class = SharedShards
+
     def raise_version(self, host, *options, says="is active", code=0, version=None):
         """Repeats the command, because members of a busy machine may seem unreachable."""
 
@@ -60,5 +62,5 @@ class UpgradeCase(unittest.TestCase):
         self.addCleanup(cluster.close)
         for host in cluster.hosts:
             host.program = self.old_program
-        self.shards = SharedShards(cluster, shard_count).start()
+        self.shards = self.shards_class(cluster, shard_count).start()
         return cluster, self.shards
