@@ -29,6 +29,22 @@ std::vector<std::string> choices_of(const std::string& text) {
   return choices;
 }
 
+// CLI11 names neither an unknown subcommand nor the valid ones.
+std::string usage_problem(const CLI::App& command, const std::string& path, const CLI::ParseError& problem) {
+  if (const auto chosen = command.get_subcommands(); !chosen.empty())
+    return usage_problem(*chosen.front(), path + " " + chosen.front()->get_name(), problem);
+  std::string names;
+  for (const CLI::App* inner : command.get_subcommands([](const CLI::App*) { return true; }))
+    names += (names.empty() ? "" : ", ") + inner->get_name();
+  const std::vector<std::string> rest = command.remaining();
+  if (!names.empty() && !rest.empty() && !rest.front().starts_with('-'))
+    return fmt::format("`{}` has no subcommand '{}'; it has: {}", path, rest.front(), names);
+  if (command.get_require_subcommand_min() > 0 &&
+      dynamic_cast<const CLI::RequiredError*>(&problem) != nullptr)
+    return fmt::format("`{}` needs a subcommand: {}", path, names);
+  return problem.what();
+}
+
 CommandDescription description_of(const CLI::App& command) {
   CommandDescription described{command.get_name(),  command.get_description(), {}, {}, {},
                                command.get_footer()};
@@ -214,7 +230,8 @@ int run_program(const Program& program, const Process& process, int argument_cou
   } catch (const CLI::Success& answer) {
     return root.exit(answer);
   } catch (const CLI::ParseError& problem) {
-    report(fmt::format("{}\nadd --help to a command to see its usage", problem.what()));
+    report(fmt::format("{}\nadd --help to a command to see its usage",
+                       usage_problem(root, program.name, problem)));
     return process::exit_usage;
   }
   const Exit exit = tree.chosen();

@@ -180,7 +180,7 @@ Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) 
   if (waits_for_role(type))
     return error(ErrorCode::unavailable, "{}, or start the hosts that run it", reason);
   if (options_.loading->status().state_of(type) == application::TypeState::unknown)
-    return error(ErrorCode::not_found, std::move(reason));
+    return error(ErrorCode::not_found, std::move(reason) + "; `shoal status` lists the types");
   return error(ErrorCode::unavailable, "type {} is waiting for its module: see /healthz", type);
 }
 

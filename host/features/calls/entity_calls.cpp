@@ -10,6 +10,21 @@
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::control {
+namespace {
+
+constexpr std::size_t messages_listed_max = 20;
+
+std::string message_names(const modules::KnownType& type) {
+  std::string names;
+  std::size_t listed = 0;
+  for (const modules::MessageType& known : type.messages()) {
+    if (listed++ == messages_listed_max) return names + ", and more";
+    names += (names.empty() ? "" : ", ") + known.name;
+  }
+  return names;
+}
+
+}  // namespace
 
 static_assert(management::body_bytes_max == engine::body_bytes_max, "the lanes get what management takes");
 
@@ -48,11 +63,12 @@ Result<EntityCalls::TypedMessage> EntityCalls::make_message(const management::En
     if (foreign_types_.is_outdated(message.type))
       return error(ErrorCode::unavailable, "this host is fetching the messages of type {}: try again",
                    message.type);
-    const std::string advice = host_.config.get()->cluster.is_on()
-                                   ? ": " + sources::module_advice(*host_.config.get(), message.type)
-                                   : "";
-    return error(ErrorCode::not_found, "type {} has no message '{}'{}", message.type, message.message,
-                 advice);
+    const std::string advice =
+        host_.config.get()->cluster.is_on()
+            ? "; to add it, " + sources::module_advice(*host_.config.get(), message.type)
+            : "";
+    return error(ErrorCode::not_found, "type {} has no message '{}'; it has: {}{}", message.type,
+                 message.message, message_names(type), advice);
   }
   using enum management::LongNumbers;
   const bool is_exact = (known->flags & SHOAL_MESSAGE_TYPE_EXACT_NUMBERS) != 0;

@@ -113,7 +113,7 @@ class AnyHost(unittest.TestCase):
                     "m",
                     "no member can run type nothing: load a module that provides it on a member",
                 ),
-                ("account", "m", "no message 'm': load a module that provides it on a member"),
+                ("account", "m", "; to add it, load a module that provides it on a member"),
                 ("trouble-blocking", "crash", "load a module that provides it on a member with role nobody"),
             ):
                 code, problem = host.ask(kind, "x", message)

@@ -1,4 +1,4 @@
-"""Goal: a turn that names an unknown message or sink fails with the names that exist. Method: a real host."""
+"""Goal: a turn or call with an unknown name fails, and points to the known ones. Method: a real host."""
 
 import json
 import pathlib
@@ -18,6 +18,10 @@ class UnknownNames(unittest.TestCase):
         self.assertIn("no such sink; it has: none", json.dumps(problem))
         _, problem = host.ask("script", "a", "do", "tell register/a x")
         self.assertIn("type 'register' has no message 'do'; it has: add, fill, look", json.dumps(problem))
+        _, problem = host.ask("register", "a", "ad")
+        self.assertIn("type register has no message 'ad'; it has: add, fill, look", json.dumps(problem))
+        _, problem = host.ask("registr", "a", "add")
+        self.assertIn("`shoal status` lists the types", json.dumps(problem))
 
 
 if __name__ == "__main__":
