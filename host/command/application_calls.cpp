@@ -92,7 +92,7 @@ CallResult<void> upload_module(const Client& client, const LocalModule& file, co
 Exit with_save_advice(const Client& client, Exit exit) {
   if (exit && exit.value() == process::exit_ok && client.format == Format::text) {
     std::cout << std::flush;
-    report("the next apply reverts what its file lacks; to keep this edit, run `shoal app save app.toml`");
+    report("applying your file again would undo this change; to keep it, run `shoal app save app.toml`");
   }
   return exit;
 }

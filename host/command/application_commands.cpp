@@ -55,6 +55,10 @@ const ChangeOptions& add_change_options(const Command& command, management::Appl
   return options;
 }
 
+constexpr const char* stored_data_risk =
+    "to keep the stored data readable, fix what the plan lists under stored-data\n"
+    "--allow stored-data converts nothing: data that no longer fits is missed or misread, or fails turns\n";
+
 // Prints the plan and, with --yes, waits for its revision.
 template <class Request>
 Exit change_application(const Command& command, const ChangeOptions& options,
@@ -78,9 +82,12 @@ Exit change_application(const Command& command, const ChangeOptions& options,
   const auto conclude = [&client](const std::string& text) {
     if (client.format == Format::text) std::cout << text << '\n';
   };
+  if (plan.to_revision == plan.from_revision && !files.empty())
+    conclude("if you have changed a module's code, build or pack it first");
   if (!plan.missing_consents.empty()) {
-    conclude("nothing was changed: to consent, run\n  " +
-             consenting_command(command.arguments(), plan.missing_consents));
+    conclude(fmt::format("nothing was changed: {}to consent, run\n  {}",
+                         std::ranges::count(plan.missing_consents, "stored-data") > 0 ? stored_data_risk : "",
+                         consenting_command(command.arguments(), plan.missing_consents)));
     if (!options.is_confirmed) return process::exit_differs;
     return error(ErrorCode::refused, "the plan needs consents: {}", cell(plan.missing_consents));
   }

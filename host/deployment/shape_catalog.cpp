@@ -130,7 +130,7 @@ std::string text_of(const std::vector<Conflict>& conflicts) {
     if (reasons.size() < conflicts_listed_max) reasons.push_back(conflict.reason);
     consents.push_back(conflict.consent);
   }
-  return fmt::format("{}{} (an application's file gives the consent with application.allow = [\"{}\"])",
+  return fmt::format("{}{} (in the hosts' own files, the consent is application.allow = [\"{}\"])",
                      fmt::join(reasons, "; "), reasons.size() < conflicts.size() ? "; and more" : "",
                      fmt::join(consents, "\", \""));
 }

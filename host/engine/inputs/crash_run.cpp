@@ -37,8 +37,8 @@ void open_crash_log(LaneContext& ctx, Shard& shard) {
   shard.guard().set_traced(trace_of(shard).is_tracing());
   if (trace_of(shard).is_tracing() && ctx.shared_state.trace_lines.admits()) {
     spdlog::info(
-        "type {} shard {}: it has lost two homes within a minute, so it logs its turns before it runs them, "
-        "until it has caught up",
+        "type {} shard {}: its host has died twice within a minute; in case a message is the cause, it notes "
+        "each one in the journal before handling it, which is slower, until it has caught up",
         shard.type().name, shard.id().value);
   }
 }

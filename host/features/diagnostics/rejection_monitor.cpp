@@ -78,7 +78,8 @@ void RejectionMonitor::add_warnings(std::vector<management::HealthIssue>& issues
     if (letter) cause += ", as for " + example_text(*letter);
     issues.push_back(
         {.code = "dead_letters",
-         .message = fmt::format("type {}: {} of {} inputs on {} became dead letters in the last minute",
+         .message = fmt::format("type {}: {} of {} inputs on {} became dead letters in the last minute, "
+                                "not counting intended ones, such as those that a handler has refused",
                                 type->name, excess->unintended, excess->inputs, options_.host),
          .cause = std::move(cause),
          .type = type->name});

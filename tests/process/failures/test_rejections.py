@@ -76,7 +76,7 @@ class Rejections(unittest.TestCase):
         self.assertEqual((503, 200), (self.b.get("/healthz")[0], self.b.get("/livez")[0]))
         self.assertIn('shoal_type_breaker_trips_total{type="trouble"} 1\n', self.b.get("/metrics")[1])
         warning = self.issues("dead_letters")[0]
-        self.assertRegex(warning["message"], r"(\d+) of \1 inputs on [ab] became dead letters")
+        self.assertRegex(warning["message"], r"(\d+) of \1 inputs on [ab] became dead letters.*not counting")
         self.assertIn("turn_failed, as for the record orders/", warning["cause"])
 
         page = self.document("/v1/dead-letters?limit=10000")

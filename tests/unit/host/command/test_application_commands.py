@@ -128,9 +128,24 @@ class ApplicationCommands(ListedAnswers):
         self.assertEqual((["remove=audit"], False), (self.posted()[0]["allow"], self.posted()[0]["dry_run"]))
         self.assertIn("is missing (HTTP 422)", self.shoal(1, APPLY + " --yes", shown(7), refusal, plan())[1])
 
+    def test_the_consent_to_misread_data_comes_after_the_safe_fix_and_its_risk(self):
+        loss = "its states lack 'n': list it in SHOAL_DEFAULTED (an aside)"
+        misreads = change("change", "module", "orders", consents=["stored-data"], losses=[loss])
+        output, _ = self.shoal(3, APPLY, shown(7), plan(changes=[misreads], missing_consents=["stored-data"]))
+        self.assertRegex(output, r"readable, fix .*\n.* missed or misread.*\nto consent, run\n  shoal apply")
+
+    def test_an_unknown_or_missing_subcommand_lists_the_valid_ones(self):
+        for words, problem in (
+            ("app list", r"`shoal app` has no subcommand 'list'; it has: .*rollback"),
+            ("aply", r"`shoal` has no subcommand 'aply'; it has: .*apply"),
+            ("app", r"`shoal app` needs a subcommand: .*rollback"),
+        ):
+            self.assertRegex(self.shoal(2, words)[1], problem)
+
     def test_a_retried_rollback_names_its_target(self):
         history = 200, {"revisions": [revision(7, changes=[ORDERS]), revision(6)]}
-        self.shoal(0, "app rollback --yes", history, UNAVAILABLE, plan(), shown(8))
+        _, advice = self.shoal(0, "app rollback --yes", history, UNAVAILABLE, plan(), shown(8))
+        self.assertIn("applying your file again would undo this change", advice)
         self.assertEqual([6, 6], [body["revision"] for body in self.posted()])
         self.shoal(3, "app rollback 2", plan())
         self.assertEqual(2, self.posted()[0]["revision"])
