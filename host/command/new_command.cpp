@@ -1,6 +1,7 @@
 // `shoal new`: creates a module project from the SDK's template, or one that fits a Kafka topic.
 
 #include <algorithm>
+#include <cstdlib>
 #include <fstream>
 #include <iostream>
 #include <iterator>
@@ -121,6 +122,16 @@ Exit create_topic_project(fs::path directory, const Language& language, const To
   return process::exit_ok;
 }
 
+// Testing and packing work without the library, so its absence would otherwise show only at the first apply.
+void warn_of_missing_libpython() {
+  const char* library = std::getenv("PYSHOAL_LIBRARY");
+  std::error_code failed;
+  if (library == nullptr || fs::exists(library, failed)) return;
+  report(std::string("warning: a host cannot run Python modules, because ") + library +
+         " is missing: install the package that has it, or install Shoal's wheel in a virtual environment of "
+         "another Python, such as the system's");
+}
+
 Result<void> check_sampled_topic(const std::string& topic) {
   const std::string problem(config::topic_problem(topic));
   if (problem.empty()) return success();
@@ -177,6 +188,7 @@ void add_new_command(const Command& root) {
       "and no secret is written into the project.");
   command.action([&, command] {
     const Language& language = is_python ? python_language : cpp_language;
+    if (is_python) warn_of_missing_libpython();
     return options.topic.empty() ? create_counter_project(directory, language)
                                  : create_topic_project(directory, language, options, command.process());
   });

@@ -120,9 +120,14 @@ std::string optional_functions(const shoal_entity_type& type) {
   return text.empty() ? "no optional function" : text;
 }
 
-void report_type(const shoal_entity_type& type, Report& report) {
-  report.line("type", fmt::format("{}: slot of {} bytes aligned to {}, state version {}", type.name,
-                                  type.slot_size, type.slot_alignment, type.state_version));
+// The slots and the shared object of a Python module are the SDK's, so its author cannot change them.
+bool is_python(const Generation& generation) { return generation.built_with() == "Python"; }
+
+void report_type(const Generation& generation, const shoal_entity_type& type, Report& report) {
+  const std::string slot =
+      fmt::format("slot of {} bytes aligned to {}, ", type.slot_size, type.slot_alignment);
+  report.line("type", fmt::format("{}: {}state version {}", type.name, is_python(generation) ? "" : slot,
+                                  type.state_version));
   report.line("  has", optional_functions(type));
   for (std::uint32_t index = 0; index < type.message_count; ++index) {
     const shoal_message_type& message = *table_element(type.messages, index);
@@ -167,7 +172,7 @@ Result<void> run_module(const std::shared_ptr<Generation>& generation, const Che
     for (const std::string& problem : problems) report.problem(problem);
   }
   for (const shoal_entity_type* table : tables) {
-    report_type(*table, report);
+    report_type(*generation, *table, report);
     SHOAL_TRYV(EntityType::configure(
         generation, *table, options.type_config ? options.type_config(table->name) : config::ModuleTable{}));
   }
@@ -191,14 +196,6 @@ std::string pins(const ElfSummary& elf) {
   return text.empty() ? "; the cause is unknown: look for code that opens the library again" : text;
 }
 
-void report_unmapping(Library& library, const ElfSummary& elf, Report& report) {
-  const bool unmapped = library.close();
-  report.line("unmaps", unmapped ? "yes" : "no");
-  if (!unmapped) {
-    report.problem(fmt::format("it stays mapped after deinit{}", pins(elf)));
-  }
-}
-
 void load_and_end(const ModuleFile& file, const fs::path& copies_dir, const CheckOptions& options,
                   Report& report) {
   auto opened =
@@ -215,8 +212,11 @@ void load_and_end(const ModuleFile& file, const fs::path& copies_dir, const Chec
   if (const auto ran = run_module(generation, options, report); !ran) {
     report.problem(ran.error().message);
   }
+  const bool is_native = !is_python(*generation);
   generation.reset();  // deinit
-  report_unmapping(*library, file.elf, report);
+  const bool unmapped = library->close();
+  if (is_native) report.line("unmaps", unmapped ? "yes" : "no");
+  if (!unmapped) report.problem(fmt::format("it stays mapped after deinit{}", pins(file.elf)));
 }
 
 }  // namespace

@@ -48,12 +48,24 @@ class Commands(unittest.TestCase):
     def test_the_template_is_tested_packed_and_described(self):
         subprocess.run([self.python, "-m", "pytest", "-q"], cwd=self.project, check=True)
         self.shoal("pack", "counter.py", "--output", "other.shoal")
-        self.assertIn("counter", self.shoal("module", "check", "other.shoal"))
+        report = self.shoal("module", "check", "other.shoal")
+        self.assertIn("counter: state version", report)
+        self.assertNotIn("unmaps", report)
         document = json.loads(self.shoal("module", "openapi", "other.shoal"))
         self.assertEqual({"add", "get"}, {path.rpartition("/")[2] for path in document["paths"]})
         schemas = document["components"]["schemas"]
         self.assertEqual(["amount"], schemas["Add"]["required"])
         self.assertEqual("integer", schemas["Counter"]["properties"]["count"]["type"])
+
+    def test_a_new_project_warns_of_a_missing_libpython(self):
+        def warnings(folder, **variables):
+            command = [SHOAL, "new", "--python", self.project / folder]
+            return subprocess.run(command, env=os.environ | variables, capture_output=True, check=True).stderr
+
+        self.assertEqual(b"", warnings("with"))
+        self.assertRegex(
+            warnings("without", PYSHOAL_LIBRARY="/absent"), b"/absent is missing.*another Python"
+        )
 
     def test_refusals(self):
         for command in (["pack"], ["dev", "module"]):

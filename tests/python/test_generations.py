@@ -127,7 +127,7 @@ class Script(_Scripted, older=[STATE]):"""
 
         file = bundle()
         with mock.patch.dict(os.environ, PYSHOAL_LIBRARY="/absent"):
-            self.assertIn("install the package libpython3.", check())
+            self.assertRegex(check(), "install the package libpython3.*another Python")
             del os.environ["PYSHOAL_LIBRARY"]
             self.assertIn("start the host with that environment's `shoal` command", check())
 
