@@ -73,10 +73,15 @@ Result<DeclaredField> find_declared(const EntityType& type, std::string_view pat
         "in another field, and use that",
         path, type.name);
   }
-  const bool is_object = field.shape->kind == "object";
-  return error(ErrorCode::invalid_argument, "the field \"{}\" of type {} is not a single value: use {}", path,
-               type.name,
-               is_object ? "one of " + member_names(*field.shape, std::string(path) + ".") : "another");
+  if (field.shape->kind == "object") {
+    return error(ErrorCode::invalid_argument, "the field \"{}\" of type {} is an object: use one of {}", path,
+                 type.name, member_names(*field.shape, std::string(path) + "."));
+  }
+  return error(
+      ErrorCode::invalid_argument,
+      "the field \"{}\" of type {} is not a single value, and a query cannot search lists or whole maps: "
+      "keep the value in a field of its own, or name a map's entry as FIELD.KEY",
+      path, type.name);
 }
 
 }  // namespace
@@ -103,7 +108,7 @@ Result<void> check_condition(const EntityType& type, const management::Condition
     expected = "one of " + member_names(shape);
   } else if (shape.kind == "time") {
     if (management::is_time_text(condition.value)) return success();
-    expected = "a date with a time, such as 2026-03-01T12:00:00Z";
+    expected = "a date, or a date with a time, such as 2026-03-01T12:00:00Z";
   } else if (shape.kind == "DateType") {
     if (management::is_date_text(condition.value)) return success();
     expected = "a date, such as 2026-03-01";

@@ -91,9 +91,19 @@ struct LanePage {
   std::shared_ptr<PageParts> parts;
 };
 
+// In a field that takes a time but no date, a date means midnight in UTC.
+management::Condition fitted(const modules::EntityType& type, const management::Condition& given) {
+  if (!management::is_date_text(given.value) || modules::check_condition(type, given)) return given;
+  management::Condition midnight = given;
+  midnight.value += "T00:00:00Z";
+  midnight.key = management::value_key('"' + midnight.value + '"');
+  return modules::check_condition(type, midnight) ? midnight : given;
+}
+
 Result<void> check_query_fields(const modules::EntityType& type, const ListingQuery& query) {
   using enum modules::FieldUse;
-  for (const management::Condition& one : query.conditions) SHOAL_TRYV(modules::check_condition(type, one));
+  for (const management::Condition& one : query.conditions)
+    SHOAL_TRYV(modules::check_condition(type, fitted(type, one)));
   for (const std::string& field : query.request.fields) SHOAL_TRYV(modules::check_field(type, field, shown));
   return query.is_ordered() ? modules::check_field(type, query.request.order, compared) : success();
 }
@@ -118,7 +128,10 @@ Result<ListingQuery> prepare_query(const HostParts& host, management::ListingReq
   const auto declare = [&](const std::string& field) {
     query.declared[field] = modules::declared_kind(asked, field);
   };
-  for (const management::Condition& one : query.conditions) declare(one.field);
+  for (management::Condition& one : query.conditions) {
+    one = fitted(asked, one);
+    declare(one.field);
+  }
   if (query.is_ordered()) declare(query.request.order);
   return query;
 }

@@ -130,7 +130,7 @@ class Queries(unittest.TestCase):
             ("gadget", {"where": "mode=turbo"}, "one of eco, boost"),
             ("gadget", {"where": "seen>yesterday"}, "a date with a time"),
             ("gadget", {"where": "is_on=1"}, "a boolean"),
-            ("gadget", {"where": "samples=1"}, "not a single value"),
+            ("gadget", {"where": "samples=1"}, "cannot search lists"),
         ):
             code, text = get(host, kind, **query)
             self.assertEqual(400, code, query)
@@ -161,6 +161,9 @@ class Queries(unittest.TestCase):
             self.assertEqual(["b", "a"][:: -1 if order == "mode" else 1], ids(host, "gadget", order=order))
         for where in ("seen=2026-03-01T12:00:00.000Z", f"serial<{2**64 - 1}", "counts.a>0", "is_on=true"):
             self.assertEqual(["b"], ids(host, "gadget", where=where), where)
+        import_states(host, "gadget", {"c": {"seen": "2026-03-01T00:00:00Z"}})
+        self.assertEqual(["c"], ids(host, "gadget", where="seen=2026-03-01"))
+        self.assertEqual(["a", "b"], sorted(ids(host, "gadget", where="seen>2026-03-01")))
         for kind in ("plain", "pooled"):  # not durable
             for name, state in FLEET.items():
                 self.assertEqual(204, host.ask(kind, name, "put", {"reading": state, "then": ""})[0])
@@ -181,6 +184,7 @@ class Queries(unittest.TestCase):
         trips["b"] |= {"km": "Infinity", "kg": "Infinity"}
         import_states(host, "trip", trips)
         wait_indexed(host, "trip", "seen")
+        self.assertEqual(["a", "b"], ids(host, "trip", where=["seen>2026-06-01", "seen<2026-06-02"]))
         for field in ("seen", "km", "kg"):
             self.assertEqual(["a", "b"], ids(host, "trip", order=field))
         for field in ("km", "kg"):  # with and without an index
