@@ -1,5 +1,7 @@
 #include "host/command/output/status_text.hpp"
 
+#include <fmt/core.h>
+
 #include <vector>
 
 #include "host/command/output/json_table.hpp"
@@ -9,13 +11,27 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+std::string quantile_text(const Json& latency, const char* key) {
+  const auto found = latency.find(key);
+  if (found == latency.end() || !found->is_number()) return "-";
+  const auto us = found->get<double>();
+  // Three digits would round anything larger to 1e+03.
+  if (us < 999.5) return fmt::format("{:.3g} us", us);
+  return us < 999'500 ? fmt::format("{:.3g} ms", us / 1e3) : fmt::format("{:.1f} s", us / 1e6);
+}
+
+std::string counting_text(const Json& status) {
+  if (list_of(status, "sources").empty()) return "";
+  return "IN, DONE and DEAD LETTERS count since this host started, or an apply reopened the source\n";
+}
+
 std::string latency_text(const Json& document) {
   const auto latency = document.find("record_latency");
   if (latency == document.end() || !latency->is_object()) return "";
   const auto median = latency->find("p50_us");
   if (median != latency->end() && *median == 0) return "record latency: no recent records\n";
-  return "record latency: p50 " + cell_of(*latency, "p50_us") + " us, p99 " + cell_of(*latency, "p99_us") +
-         " us\n";
+  return "record latency: p50 " + quantile_text(*latency, "p50_us") + ", p99 " +
+         quantile_text(*latency, "p99_us") + "\n";
 }
 
 // The sources' lost records, which are too rare to have a column.
@@ -100,7 +116,8 @@ std::string status_text(const Json& status) {
                                                      {"HERE", "shards_here"},
                                                      {"ENTITIES", "entities"},
                                                      {"PARKED", "parked"}}),
-                                           retrying_asks_text(status), latency_text(status)};
+                                           retrying_asks_text(status),
+                                           counting_text(status) + latency_text(status)};
   for (const std::string& table : tables) {
     if (!table.empty()) text += "\n" + table;
   }

@@ -39,7 +39,16 @@ TEST(StatusText, ShowsHostSourcesSinksAndTypes) {
             "TYPE      MODULE  GENERATION  SHARDS  HERE  ENTITIES  PARKED\n"
             "aircraft  m       1           8       3     4043      2\n"
             "\n"
+            "IN, DONE and DEAD LETTERS count since this host started, or an apply reopened the source\n"
             "record latency: p50 1.5 us, p99 20 us\n");
+}
+
+TEST(StatusText, ALatencyHasAReadableUnit) {
+  const auto text = [](double p50, double p99) {
+    return status_text({{"record_latency", {{"p50_us", p50}, {"p99_us", p99}}}});
+  };
+  EXPECT_THAT(text(54525.952, 2'500'000), HasSubstr("p50 54.5 ms, p99 2.5 s\n"));
+  EXPECT_THAT(text(999.7, 999'700), HasSubstr("p50 1 ms, p99 1.0 s\n"));
 }
 
 TEST(StatusText, AnIdleHostHasNoLatency) {
