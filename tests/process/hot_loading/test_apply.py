@@ -215,7 +215,7 @@ class Apply(TallyCase):
 
     def test_the_same_document_and_a_stale_number_make_no_revision(self):
         host = self.deploy()
-        self.assertIn("revision 1: nothing differs", host.apply(self.application()))
+        self.assertRegex(host.apply(self.application()), "revision 1: nothing differs\n.*build or pack it")
         stale = ("--if-revision", "0")
         self.refuse(host, self.application("2"), "revision is 1, not 0", "409", options=stale)
         self.assertEqual(3, host.shoal("apply", host.write_application(self.application("2")))[0])
