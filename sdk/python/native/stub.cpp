@@ -35,8 +35,7 @@ shoal_status init_bridge(const shoal_host* host, const shoal_config* config, con
     const char* package = std::getenv("PYSHOAL_LIBRARY_PACKAGE");
     return refuse(*error, {"cannot load Python's shared library (", ::dlerror(), "): install the package ",
                            package == nullptr ? "that has it" : package,
-                           ", or, if this Python has none, install Shoal's wheel in a virtual environment of "
-                           "another Python, such as the system's"});
+                           ", or install Shoal's wheel in a virtual environment of another Python"});
   }
   void* library = ::dlopen(bridge_path, RTLD_NOW | RTLD_NODELETE);
   if (library != nullptr) bridge = static_cast<const shoal_module*>(::dlsym(library, "shoal_python_bridge"));

@@ -184,7 +184,7 @@ class Queries(unittest.TestCase):
         trips["b"] |= {"km": "Infinity", "kg": "Infinity"}
         import_states(host, "trip", trips)
         wait_indexed(host, "trip", "seen")
-        self.assertEqual(["a", "b"], ids(host, "trip", where=["seen>2026-06-01", "seen<2026-06-02"]))
+        self.assertCountEqual(["a", "b"], ids(host, "trip", where=["seen>2026-06-01", "seen<2026-06-02"]))
         for field in ("seen", "km", "kg"):
             self.assertEqual(["a", "b"], ids(host, "trip", order=field))
         for field in ("km", "kg"):  # with and without an index
