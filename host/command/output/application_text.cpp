@@ -65,7 +65,10 @@ std::string consents_text(const management::ApplicationPlan& plan, std::string_v
     std::string losses;
     for (const ApplicationChange& change : plan.changes) {
       for (std::size_t index = 0; index < std::min(change.consents.size(), change.losses.size()); ++index) {
-        const std::string line = fmt::format("  {}\n", cell(change.losses[index]));
+        std::string line = fmt::format("  {}\n", cell(change.losses[index]));
+        // The remedy ends its line, so that it stands out from the remark that follows.
+        if (const auto at = line.find(" (in the hosts' own files"); at != std::string::npos)
+          line.insert(at, "\n ");
         if (change.consents[index] == consent && losses.find(line) == std::string::npos) losses += line;
       }
     }

@@ -129,9 +129,10 @@ class ApplicationCommands(ListedAnswers):
         self.assertIn("is missing (HTTP 422)", self.shoal(1, APPLY + " --yes", shown(7), refusal, plan())[1])
 
     def test_the_consent_to_misread_data_comes_after_the_safe_fix_and_its_risk(self):
-        loss = "its states lack 'n': list it in SHOAL_DEFAULTED (an aside)"
+        loss = "its states lack 'n': list it in SHOAL_DEFAULTED (in the hosts' own files, ...)"
         misreads = change("change", "module", "orders", consents=["stored-data"], losses=[loss])
         output, _ = self.shoal(3, APPLY, shown(7), plan(changes=[misreads], missing_consents=["stored-data"]))
+        self.assertIn("list it in SHOAL_DEFAULTED\n  (in the hosts' own files", output)
         self.assertRegex(output, r"readable, fix .*\n.* missed or misread.*\nto consent, run\n  shoal apply")
 
     def test_an_unknown_or_missing_subcommand_lists_the_valid_ones(self):
