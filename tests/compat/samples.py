@@ -265,6 +265,10 @@ class PostHost(SampleHost):
 
         self.wait_equal(keys, published, "the published states")
 
+    def missing_in_journal(self):
+        dump = subprocess.check_output([self.program, "journal", "dump", self.folder / "journal"], text=True)
+        return [name for name in ("resets", "published", "remains", "expires_ms") if f'"{name}"' not in dump]
+
     def fill(self):
         with self.clock_ahead():
             assert self.change("account", "erased", "key")[0] == 200
@@ -282,6 +286,7 @@ class PostHost(SampleHost):
         self.wait_indexed(2)
         self.wait_published([b"0", b"1", b"1"])
         self.succeed("entity", "erase", "account", "erased")
+        self.wait_equal([], self.missing_in_journal, "what the journal lacks")
         assert self.stop() == 0
 
     def check(self):

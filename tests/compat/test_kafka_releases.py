@@ -2,7 +2,6 @@
 releases/, on a real broker."""
 
 import shutil
-import subprocess
 import unittest
 
 import samples
@@ -34,9 +33,7 @@ class KafkaReleases(unittest.TestCase):
             for log in ("file", "kafka"):
                 with samples.Broker() as broker, samples.PostHost(broker, log=log) as host:
                     samples.unpack(release, "post", host)
-                    dump = subprocess.check_output([host.program, "journal", "dump", host.folder / "journal"])
-                    for name in (b"resets", b"horizon", b"published", b"remains", b"expires_ms"):
-                        self.assertIn(b'"%s"' % name, dump)
+                    self.assertEqual([], host.missing_in_journal())
                     if log == "kafka":
                         shutil.rmtree(host.folder / "data")
                         host.journal("import", "--from", host.folder / "export")
