@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "host/command/output/json_table.hpp"
+#include "host/command/output/latency_text.hpp"
 
 namespace shoal::command {
 namespace {
@@ -13,11 +14,7 @@ using Json = nlohmann::ordered_json;
 
 std::string quantile_text(const Json& latency, const char* key) {
   const auto found = latency.find(key);
-  if (found == latency.end() || !found->is_number()) return "-";
-  const auto us = found->get<double>();
-  // Three digits would round anything larger to 1e+03.
-  if (us < 999.5) return fmt::format("{:.3g} us", us);
-  return us < 999'500 ? fmt::format("{:.3g} ms", us / 1e3) : fmt::format("{:.1f} s", us / 1e6);
+  return found == latency.end() || !found->is_number() ? "-" : latency_text(found->get<double>());
 }
 
 std::string counting_text(const Json& status) {
@@ -25,7 +22,7 @@ std::string counting_text(const Json& status) {
   return "IN, DONE and DEAD LETTERS count since this host started, or an apply reopened the source\n";
 }
 
-std::string latency_text(const Json& document) {
+std::string record_latency_text(const Json& document) {
   const auto latency = document.find("record_latency");
   if (latency == document.end() || !latency->is_object()) return "";
   const auto median = latency->find("p50_us");
@@ -117,7 +114,7 @@ std::string status_text(const Json& status) {
                                                      {"ENTITIES", "entities"},
                                                      {"PARKED", "parked"}}),
                                            retrying_asks_text(status),
-                                           counting_text(status) + latency_text(status)};
+                                           counting_text(status) + record_latency_text(status)};
   for (const std::string& table : tables) {
     if (!table.empty()) text += "\n" + table;
   }

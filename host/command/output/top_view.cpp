@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "host/command/output/event_time_text.hpp"
+#include "host/command/output/latency_text.hpp"
 #include "host/command/output/text_table.hpp"
 
 namespace shoal::command {
@@ -68,14 +69,14 @@ std::string top_headline(const Overview& overview) {
 }
 
 Rows totals_rows(const management::Totals& now, const management::TotalsHistory& history) {
-  return {
-      {"TOTAL", "NOW", "LAST HOUR"},
-      {"records in", rate_text(now.records_in) + "/s", sparkline(history.records_in)},
-      {"records done", rate_text(now.records_done) + "/s", sparkline(history.records_done)},
-      {"messages", rate_text(now.messages) + "/s", sparkline(history.messages)},
-      {"dead letters", rate_text(now.dead_letters) + "/s", sparkline(history.dead_letters)},
-      {"lag", lag_text(now.lag_ms), sparkline(history.lag_ms)},
-      {"p99 latency", now.p99_us == 0 ? "-" : fmt::format("{} us", now.p99_us), sparkline(history.p99_us)}};
+  return {{"TOTAL", "NOW", "LAST HOUR"},
+          {"records in", rate_text(now.records_in) + "/s", sparkline(history.records_in)},
+          {"records done", rate_text(now.records_done) + "/s", sparkline(history.records_done)},
+          {"messages", rate_text(now.messages) + "/s", sparkline(history.messages)},
+          {"dead letters", rate_text(now.dead_letters) + "/s", sparkline(history.dead_letters)},
+          {"lag", lag_text(now.lag_ms), sparkline(history.lag_ms)},
+          {"p99 latency", now.p99_us == 0 ? "-" : latency_text(static_cast<double>(now.p99_us)),
+           sparkline(history.p99_us)}};
 }
 
 std::string pipeline_tables(const Overview& overview) {

@@ -7,6 +7,7 @@
 
 #include "host/api/percent.hpp"
 #include "host/command/output/json_line.hpp"
+#include "host/command/output/latency_text.hpp"
 #include "host/command/output/terminal_text.hpp"
 #include "host/command/output/utc_text.hpp"
 
@@ -28,9 +29,7 @@ std::string with_label(const char* label, const std::string& text) {
 }
 
 std::string handler_time(std::int64_t duration_ns) {
-  if (duration_ns == 0) return "";
-  const double us = static_cast<double>(duration_ns) / 1'000;
-  return us < 1'000 ? fmt::format("({:.1f} us)", us) : fmt::format("({:.1f} ms)", us / 1'000);
+  return duration_ns == 0 ? "" : "(" + latency_text(static_cast<double>(duration_ns) / 1'000) + ")";
 }
 
 }  // namespace
