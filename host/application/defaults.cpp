@@ -39,16 +39,26 @@ bool may_be_provided(const Basis& basis, const Document& next, const Discovery& 
   });
 }
 
-// The source's group is ahead of the type's new log. Its `start` does not help, because a reopened source
-// resumes where it has stopped.
-const Element* find_source_ahead(const Document& newest, const Document& next, const std::string& type) {
-  const auto found = std::ranges::find_if(next.elements, [&](const Element& source) {
+// Refuses to make a type durable if a source is ahead of its new log. The source's `start` does not help,
+// because a reopened source resumes where it has stopped.
+Result<void> check_no_source_is_ahead(const Basis& basis, const Document& next, const std::string& type) {
+  const Document& newest = basis.newest().document;
+  if (durable_table(newest, type) != nullptr) return success();
+  const auto ahead = std::ranges::find_if(next.elements, [&](const Element& source) {
     const Element* before = source.kind == Kind::source ? newest.find(Kind::source, source.name) : nullptr;
     if (before == nullptr || type_of(*before) != type || type_of(source) != type) return false;
-    return text_of(source, "offsets") == "group" && text_of(source, "lost_journal") == "hold" &&
-           value_of(source, "group") == value_of(*before, "group");
+    if (text_of(source, "lost_journal") != "hold") return false;
+    // Without a group, only the running hosts know where the source has stopped.
+    if (text_of(source, "offsets") != "group") return basis.types.contains(type);
+    return value_of(source, "group") == value_of(*before, "group");
   });
-  return found == next.elements.end() ? nullptr : &*found;
+  if (ahead == next.elements.end()) return success();
+  return error(ErrorCode::refused,
+               R"(type {0} becomes durable, but its states would lack the records that source '{1}' has )"
+               R"(read: set durability = "none" in [types.{0}], or give that source lost_journal = )"
+               R"("continue" to go on with empty states. To rebuild them afterwards, pause the source, )"
+               "run 'shoal source seek {1} --to earliest --reset-state --yes', and resume it",
+               type, ahead->name);
 }
 
 // Returns the durability of a type for which `next` sets none, as TOML, or an empty string. A durable type
@@ -68,16 +78,17 @@ Result<std::string> durability_for(const Basis& basis, const Document& needed, c
   if (implied == nullptr) return std::string(durable_table(needed, type) != nullptr ? R"("state")" : "");
   if (!implied->refusal.empty()) return error(ErrorCode::refused, implied->refusal);
   if (implied->durability.empty()) return std::string();
-  const Element* const source = find_source_ahead(newest, needed, type);
-  if (source != nullptr && implied->has_state && durable_table(newest, type) == nullptr) {
-    return error(ErrorCode::refused,
-                 R"(type {0} becomes durable, but its states would lack the records that source '{1}' has )"
-                 R"(read: add durability = "none" to [types.{0}], or give that source lost_journal = )"
-                 R"("continue" to go on with empty states. To rebuild them afterwards, pause the source, )"
-                 "run 'shoal source seek {1} --to earliest --reset-state --yes', and resume it",
-                 type, source->name);
-  }
+  if (implied->has_state) SHOAL_TRYV(check_no_source_is_ahead(basis, needed, type));
   return '"' + implied->durability + '"';
+}
+
+// A type that does not run has nothing to resume: its sources begin at their `start`, or hold.
+Result<void> check_chosen_durability(const Basis& basis, const Document& next, const Discovery& discovery,
+                                     const std::string& type) {
+  const DefaultDurability* const implied = find_default(discovery, type);
+  if (implied == nullptr || !implied->has_state) return success();
+  if (!basis.types.contains(type) || durable_table(next, type) == nullptr) return success();
+  return check_no_source_is_ahead(basis, next, type);
 }
 
 Result<Document> with_durabilities(const Basis& basis, Document next, const Discovery& discovery) {
@@ -89,8 +100,11 @@ Result<Document> with_durabilities(const Basis& basis, Document next, const Disc
   }
   std::vector<std::string> refusals;
   for (const std::string& type : types) {
-    if (const Element* table = next.find(Kind::type, type); table != nullptr && has_durability(*table))
+    if (const Element* table = next.find(Kind::type, type); table != nullptr && has_durability(*table)) {
+      const Result<void> checked = check_chosen_durability(basis, needed, discovery, type);
+      if (!checked) refusals.push_back(checked.error().message);
       continue;
+    }
     const Result<std::string> durability = durability_for(basis, needed, discovery, type);
     if (durability) config::set_type_key(next, type, "durability", durability.value());
     if (!durability) refusals.push_back(durability.error().message);

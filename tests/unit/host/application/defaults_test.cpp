@@ -254,6 +254,16 @@ TEST_F(DefaultsTest, AStateThatWouldLackRecordsNeedsAChoice) {
   EXPECT_EQ(durability(), "state");
 }
 
+TEST_F(DefaultsTest, ARunningTypeNeedsThatChoiceWhateverItsKeysAre) {
+  const std::string durable = "[types.car]\ndurability = 'state'\n";
+  ASSERT_EQ(apply("[types.car]\ndurability = 'none'\n" + source_), "");
+  for (const std::string& rest : {durable + source_, durable + source_ + "start = 'earliest'\n",
+                                  source_ + "offsets = 'none'\nstart = 'earliest'\n"})
+    EXPECT_THAT(apply(rest), testing::HasSubstr("lost_journal = \"continue\"")) << rest;
+  ASSERT_EQ(apply(durable + source_ + "lost_journal = 'continue'\n"), "");
+  EXPECT_EQ(apply(durable + source_), "");
+}
+
 TEST_F(DefaultsTest, ATypeIsNewlyDurableUntilItIsReopenedAgain) {
   const auto newly_durable = [this] { return newly_durable_types(history_, wanted_of(basis())); };
   discovery_["cars"]["car"] = {"state", false};
