@@ -26,6 +26,10 @@ endif()
 # Most of the time of a source goes to headers and templates that its neighbours have, too.
 option(CMAKE_UNITY_BUILD "Compile several sources as one" ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+# ccache shares an object between checkouts only if its sources and options contain no absolute path.
+set(CMAKE_UNITY_BUILD_RELOCATABLE ON)
+file(REAL_PATH ${CMAKE_BINARY_DIR} real_build)
+file(RELATIVE_PATH sources_from_build ${real_build} ${PROJECT_SOURCE_DIR})
 
 set(SHOAL_SANITIZER "" CACHE STRING "Sanitizers: empty, \"address,undefined\" or \"thread\"")
 option(SHOAL_REGISTRY "Build the module registry, which needs libprotobuf. The tests need it" ON)
@@ -63,7 +67,7 @@ if(SHOAL_SANITIZER)
   # As GCC and newer versions of clang define it.
   if(SHOAL_SANITIZER MATCHES "address")
     add_compile_definitions(__SANITIZE_ADDRESS__=1)
-    add_compile_options(-fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/compiling/system_headers.txt)
+    add_compile_options(-fsanitize-ignorelist=${sources_from_build}/tests/compiling/system_headers.txt)
   endif()
   add_compile_options(-fsanitize=${SHOAL_SANITIZER} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${SHOAL_SANITIZER})
@@ -81,8 +85,8 @@ _shoal_hardening_options(hardening_compile_options hardening_link_options)
 add_compile_options(${hardening_compile_options})
 add_link_options(${hardening_link_options})
 
-# Assertions name a file as the project does, wherever it is built.
-add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+# Assertions name a file as the project does, wherever it is built. ccache makes paths relative.
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/= -fmacro-prefix-map=${sources_from_build}=)
 
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
@@ -93,12 +97,11 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 include(deploy/third_party/archives.cmake)
 include(deploy/third_party/librdkafka.cmake)
 
-# shoal_cache_precompiled(TARGET): lets ccache cache a target that makes or uses a precompiled header. Such a
-# header contains absolute paths, so checkouts must not share it: ccache gets no base directory.
-function(shoal_cache_precompiled target)
+# shoal_cache_precompiled(TARGET SETTING): lets ccache cache a target that makes or uses a precompiled header.
+function(shoal_cache_precompiled target setting)
   if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache$" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # In depend mode, a miss does not run the preprocessor.
-    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR= CCACHE_DEPEND=1
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER env ${setting} CCACHE_DEPEND=1
                  CCACHE_SLOPPINESS=pch_defines,time_macros ${CMAKE_CXX_COMPILER_LAUNCHER})
     target_compile_options(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:SHELL:-Xclang -fno-pch-timestamp>")
   endif()
@@ -106,11 +109,18 @@ endfunction()
 
 # shoal_precompiled_target(NAME HEADER…): the target precompiled_NAME, which precompiles these headers.
 function(shoal_precompiled_target name)
+  set(target precompiled_${name})
   file(CONFIGURE OUTPUT empty.cpp CONTENT "")
-  add_library(precompiled_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
-  target_link_libraries(precompiled_${name} PRIVATE shoal_options)
-  target_precompile_headers(precompiled_${name} PRIVATE ${ARGN})
-  shoal_cache_precompiled(precompiled_${name})
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
+  target_link_libraries(${target} PRIVATE shoal_options)
+  target_precompile_headers(${target} PRIVATE ${ARGN})
+  # The result contains absolute paths, so checkouts must not share it. They do share its users' objects:
+  # ccache hashes this list of options in its place, and finds its headers among each user's dependencies.
+  shoal_cache_precompiled(${target} CCACHE_BASEDIR=)
+  set(options "$<FILTER:$<TARGET_PROPERTY:COMPILE_OPTIONS>,EXCLUDE,prefix-map>")
+  file(GENERATE OUTPUT CMakeFiles/${target}.dir/cmake_pch.hxx.pch.sum
+       CONTENT "$<TARGET_PROPERTY:COMPILE_DEFINITIONS>;${options}"
+       CONDITION $<COMPILE_LANGUAGE:CXX> TARGET ${target})
 endfunction()
 
 # shoal_precompiled_headers(NAME HEADERS… LINKS…): precompiles these headers and the common libraries. Only
@@ -151,7 +161,7 @@ function(shoal_precompiled target headers)
   if(TARGET precompiled_${headers})
     target_precompile_headers(${target} REUSE_FROM precompiled_${headers})
     target_compile_options(${target} PRIVATE -fPIC)  # as the headers were compiled
-    shoal_cache_precompiled(${target})
+    shoal_cache_precompiled(${target} CCACHE_PCH_EXTSUM=1)
     get_target_property(in_c ${target} SOURCES)
     list(FILTER in_c INCLUDE REGEX "\\.c$")
     set_property(SOURCE ${in_c} PROPERTY SKIP_PRECOMPILE_HEADERS ON)

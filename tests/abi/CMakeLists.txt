@@ -4,8 +4,6 @@ include(find_compilers.cmake)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/modules)
 
 shoal_test(abi_layout_test LABEL abi SOURCES layout_test.cpp layout.c LINKS shoal_base)
-target_compile_definitions(abi_layout_test PRIVATE
-  SHOAL_ABI_HEADERS="${PROJECT_SOURCE_DIR}/sdk/include/shoal/abi")
 
 # The C11 module, and the same one claiming other ABI numbers than the headers'.
 shoal_add_module(abi_plain SOURCES plain_module.c)
@@ -50,8 +48,7 @@ add_custom_target(abi_probes ALL DEPENDS ${probes})
 
 shoal_test(abi_modules_test LABEL abi SOURCES modules_test.cpp turn_driver.cpp LINKS shoal_modules)
 add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer abi_plain_zero)
-target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_MODULES="${CMAKE_LIBRARY_OUTPUT_DIRECTORY}"
-                           SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
+target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
 
 # Debian 12's libc++ lacks parts of C++20, such as the algorithms of std::ranges.
 if(SHOAL_ABI_CLANG)

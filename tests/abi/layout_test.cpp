@@ -37,6 +37,7 @@ constexpr layout_row rows_as_cpp[] = {
 #define SHOAL_ABI_VALUE(name, number)
 #define SHOAL_ABI_NUMBER(name, number)
 #include "tests/abi/layout.inc"
+#include "tests/paths.hpp"
 
 std::string differences(std::span<const layout_row> rows) {
   std::ostringstream out;
@@ -61,7 +62,7 @@ std::string text_of_headers() {
   std::string text;
   for (const char* name :
        {"allocation.h", "base.h", "entity.h", "format.h", "module.h", "offsets.h", "schema.h"}) {
-    std::ifstream file(std::string(SHOAL_ABI_HEADERS) + "/" + name);
+    std::ifstream file(shoal::tests::in_sources("sdk/include/shoal/abi/") + name);
     EXPECT_TRUE(file) << name;
     text.append(std::istreambuf_iterator<char>(file), {});
   }

@@ -18,6 +18,7 @@
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/abi/turn_driver.hpp"
+#include "tests/paths.hpp"
 
 namespace shoal::tests {
 namespace {
@@ -48,7 +49,7 @@ bool must_not_skip() {
   static_assert(true)
 
 std::filesystem::path module_path(const std::string& name) {
-  return std::filesystem::path(SHOAL_ABI_MODULES) / (name + ".so");
+  return shoal::tests::in_build("tests/abi/modules/" + name + ".so");
 }
 
 class AbiModules : public testing::Test {

@@ -323,8 +323,8 @@ shoal_precompiled(kafka_journal_log tests)
 shoal_kafka_test(journal_log TIMEOUT 300 COMMAND with_broker.py $<TARGET_FILE:kafka_journal_log>)
 
 add_executable(kafka_revisions journal/journal_revisions_test.cpp)
-target_link_libraries(kafka_revisions PRIVATE shoal_features shoal_options GTest::gmock GTest::gtest_main)
-target_compile_definitions(kafka_revisions PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>")
+target_link_libraries(kafka_revisions
+                      PRIVATE shoal_features shoal_options test_paths GTest::gmock GTest::gtest_main)
 add_dependencies(kafka_revisions shoal)
 shoal_precompiled(kafka_revisions tests)
 shoal_kafka_test(revisions TIMEOUT 300 COMMAND with_broker.py $<TARGET_FILE:kafka_revisions>)

@@ -1,5 +1,11 @@
+add_library(test_paths STATIC paths.cpp)
+target_include_directories(test_paths PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(test_paths PRIVATE shoal_options)
+target_compile_definitions(test_paths
+                           PRIVATE SHOAL_SOURCES="${PROJECT_SOURCE_DIR}" SHOAL_BUILD="${CMAKE_BINARY_DIR}")
+
 add_library(test_main STATIC main.cpp)
-target_link_libraries(test_main PUBLIC GTest::gmock PRIVATE shoal_codec shoal_options)
+target_link_libraries(test_main PUBLIC GTest::gmock test_paths PRIVATE shoal_codec shoal_options)
 shoal_precompiled(test_main tests)
 
 # shoal_test(NAME LABEL label SOURCES… LINKS…): a GoogleTest program. Each source PATH_test.cpp becomes the

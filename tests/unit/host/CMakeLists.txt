@@ -69,7 +69,6 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     strategies/strategy_pool_test.cpp
     strategies/strategy_process_test.cpp
   LINKS shoal_app shoal_journal_sim shoal_module_fixtures nlohmann_json::nlohmann_json spdlog::spdlog)
-target_compile_definitions(unit_host PRIVATE SHOAL_SERVICE_UNIT="${PROJECT_SOURCE_DIR}/configs/shoal.service")
 
 shoal_test(unit_host_drafts LABEL unit
   SOURCES application/defaults_test.cpp application/draft_test.cpp application/host_file_test.cpp
@@ -85,7 +84,6 @@ shoal_test(unit_host_revisions LABEL unit
           features/backup/stored_application_test.cpp command/journal_json_test.cpp
   THREADED base/worker_test.cpp storage/journal_revisions_test.cpp
   LINKS shoal_features nlohmann_json::nlohmann_json)
-target_compile_definitions(unit_host_revisions PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>")
 add_dependencies(unit_host_revisions shoal)
 
 add_executable(strategy_program strategies/strategy_program.cpp)
@@ -97,7 +95,6 @@ if(NOT SHOAL_SANITIZER)
   target_link_libraries(strategy_program PRIVATE mimalloc)
 endif()
 add_dependencies(unit_host strategy_program)
-target_compile_definitions(unit_host PRIVATE SHOAL_STRATEGY_PROGRAM="${CMAKE_BINARY_DIR}/strategy_program")
 
 if(NOT SHOAL_SANITIZER)
   find_package(mimalloc REQUIRED)

@@ -5,7 +5,6 @@ shoal_test(sdk_codec_test LABEL unit
                    msgpack_foreign_test.cpp short_cuts_test.cpp storage_fault_test.cpp wide_struct_test.cpp
                    spellings_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
-target_compile_definitions(sdk_codec_test PRIVATE SHOAL_SPELLINGS="${PROJECT_SOURCE_DIR}/sdk/spellings.json")
 shoal_test(sdk_base_test LABEL unit SOURCES base/numbers_test.cpp LINKS shoal_base)
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp
@@ -28,8 +27,6 @@ shoal_test(sdk_foreign_key_join_test LABEL unit SOURCES foreign_key_join_test.cp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_stored_formats_test LABEL unit SOURCES stored_formats_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
-target_compile_definitions(sdk_stored_formats_test PRIVATE
-                           SHOAL_STORED_FORMATS="${PROJECT_SOURCE_DIR}/sdk/stored_formats.json")
 shoal_test(sdk_stored_versions_test LABEL unit SOURCES stored_versions_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_files_test LABEL unit SOURCES files_test.cpp LINKS shoal_base)
@@ -45,14 +42,11 @@ shoal_test(sdk_typed_messages_test LABEL unit SOURCES typed_messages_test.cpp
 shoal_test(sdk_batch_test LABEL unit SOURCES batch_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk shoal::json)
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
-target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")
 
 shoal_test(sdk_allocation_test LABEL unit
            SOURCES allocation_test.cpp allocation_json_test.cpp strategy_laws_test.cpp
            LINKS shoal::testkit shoal_sharding ${CMAKE_DL_LIBS})
 shoal_full_tier(sdk_allocation_test.strategy_laws)
-target_compile_definitions(sdk_allocation_test PRIVATE
-                           SHOAL_TEST_MODULES_DIR="${CMAKE_BINARY_DIR}/test-modules")
 add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving test_module_placing
                  test_module_probe)
 

@@ -14,6 +14,7 @@
 #include "shoal/any.hpp"
 #include "shoal/json.hpp"
 #include "shoal/msgpack.hpp"
+#include "tests/paths.hpp"
 
 namespace spellings_test {
 
@@ -68,7 +69,7 @@ TEST(Spellings, EachHasItsValueOrIsRefused) {
       {"decimal", read<std::string>},
       {"uuid", read<std::string>},
       {"avro_duration", read<AvroDuration>}};
-  const Json types = Json::parse(std::ifstream(SHOAL_SPELLINGS)).at("types");
+  const Json types = Json::parse(std::ifstream(shoal::tests::in_sources("sdk/spellings.json"))).at("types");
   ASSERT_EQ(types.size(), readers.size());
   for (const auto& [type, reader] : readers) {
     for (const Json& row : types.at(type)) {

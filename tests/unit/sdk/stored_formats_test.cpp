@@ -18,6 +18,7 @@
 #include "shoal/shoal.hpp"
 #include "shoal/testkit.hpp"
 #include "shoal/windows.hpp"
+#include "tests/paths.hpp"
 
 namespace {
 
@@ -110,7 +111,9 @@ struct Third {
   }
 };
 
-Json vectors(const char* section) { return Json::parse(std::ifstream(SHOAL_STORED_FORMATS)).at(section); }
+Json vectors(const char* section) {
+  return Json::parse(std::ifstream(shoal::tests::in_sources("sdk/stored_formats.json"))).at(section);
+}
 
 std::string from_hex(std::string hex) {
   std::erase(hex, ' ');

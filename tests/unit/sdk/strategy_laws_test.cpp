@@ -15,6 +15,7 @@
 
 #include "cluster/sharding/allocation/least_shards.hpp"
 #include "shoal/strategy_testkit.hpp"
+#include "tests/paths.hpp"
 
 namespace shoal::testkit {
 namespace {
@@ -24,7 +25,7 @@ using testing::ThrowsMessage;
 
 // It stays loaded.
 const shoal_module* loaded(const std::string& name) {
-  void* const library = ::dlopen((SHOAL_TEST_MODULES_DIR "/" + name + ".so").c_str(), RTLD_NOW);
+  void* const library = ::dlopen(shoal::tests::in_build("test-modules/" + name + ".so").c_str(), RTLD_NOW);
   require(library != nullptr, "the test module '" + name + "' cannot be loaded");
   return reinterpret_cast<decltype(&shoal_module_entry)>(::dlsym(library, SHOAL_MODULE_ENTRY_NAME))();
 }

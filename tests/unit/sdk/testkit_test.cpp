@@ -12,6 +12,7 @@
 
 #include "hand_made_module.hpp"
 #include "shoal/abi/phases.h"
+#include "tests/paths.hpp"
 
 namespace {
 
@@ -244,7 +245,7 @@ TEST_F(Testkit, KeepsTheTableOfPhases) {
 
 // The page people read and the table the code checks against are the same.
 TEST(AbiPage, HasTheTableOfPhases) {
-  std::ifstream page(SHOAL_ABI_PAGE);
+  std::ifstream page(shoal::tests::in_sources("sdk/ABI.md"));
   std::string line;
   while (std::getline(page, line) && !line.starts_with("| effect | CONSTRUCT |")) {
   }

@@ -18,8 +18,6 @@ shoal_test(test_unit_host_command LABEL unit
     usage_test.cpp
   LINKS shoal_command shoal_http shoal_routes nlohmann_json::nlohmann_json
 )
-target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>"
-                           SHOAL_MISBEHAVING_MODULE="$<TARGET_FILE:test_module_misbehaving>")
 add_dependencies(test_unit_host_command shoal test_module_misbehaving)
 
 shoal_test(test_unit_host_scaffold LABEL unit SOURCES scaffold/project_text_test.cpp LINKS shoal_scaffold)

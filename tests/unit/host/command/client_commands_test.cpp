@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "tests/paths.hpp"
 #include "tests/unit/host/command/client_commands.hpp"
 
 namespace shoal::command {
@@ -376,7 +377,7 @@ TEST_F(ClientCommands, ModuleLoadUploadsTheFileInParts) {
 
 TEST_F(ClientCommands, AModuleThatIsRefusedEndsWithOne) {
   host_.fake_application.next_failure = error(ErrorCode::refused, "set node.accept_modules");
-  const Outcome outcome = run({"module", "load", SHOAL_MISBEHAVING_MODULE});
+  const Outcome outcome = run({"module", "load", tests::in_build("test-modules/misbehaving.so")});
   EXPECT_EQ(outcome.exit_code, 1);
   EXPECT_THAT(outcome.err, HasSubstr("set node.accept_modules (HTTP 422)"));
 }
@@ -389,16 +390,17 @@ TEST_F(ClientCommands, ModuleListShowsModules) {
 }
 
 TEST(WithoutAHost, EveryClientCommandEndsWith69AndNamesTheHost) {
-  const std::vector<std::vector<std::string>> commands = {{"status"},
-                                                          {"ask", "a", "1", "m"},
-                                                          {"tell", "a", "1", "m"},
-                                                          {"entity", "show", "a", "1"},
-                                                          {"entity", "list", "a"},
-                                                          {"entity", "history", "a", "1"},
-                                                          {"entity", "parked", "a"},
-                                                          {"entity", "unpark", "a", "1"},
-                                                          {"module", "load", SHOAL_MISBEHAVING_MODULE},
-                                                          {"module", "list"}};
+  const std::vector<std::vector<std::string>> commands = {
+      {"status"},
+      {"ask", "a", "1", "m"},
+      {"tell", "a", "1", "m"},
+      {"entity", "show", "a", "1"},
+      {"entity", "list", "a"},
+      {"entity", "history", "a", "1"},
+      {"entity", "parked", "a"},
+      {"entity", "unpark", "a", "1"},
+      {"module", "load", tests::in_build("test-modules/misbehaving.so")},
+      {"module", "list"}};
   for (std::vector<std::string> command : commands) {
     // Nothing listens on port 1.
     command.insert(command.end(), {"--management", "127.0.0.1:1"});

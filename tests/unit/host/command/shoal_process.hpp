@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/paths.hpp"
+
 namespace shoal::command {
 
 struct Outcome {
@@ -33,7 +35,7 @@ inline Outcome run_shoal(std::vector<std::string> arguments, std::vector<std::st
   const std::string stem = testing::TempDir() + "shoal_process_" + std::to_string(::getpid());
   const std::string out = stem + ".out";
   const std::string err = stem + ".err";
-  arguments.insert(arguments.begin(), SHOAL_BINARY);
+  arguments.insert(arguments.begin(), tests::in_build("shoal"));
   std::vector<char*> argument_pointers;
   for (std::string& argument : arguments) argument_pointers.push_back(argument.data());
   argument_pointers.push_back(nullptr);
@@ -47,10 +49,10 @@ inline Outcome run_shoal(std::vector<std::string> arguments, std::vector<std::st
   posix_spawn_file_actions_addopen(&actions, 1, out.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
   posix_spawn_file_actions_addopen(&actions, 2, err.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
   pid_t process = 0;
-  const int spawned = posix_spawn(&process, SHOAL_BINARY, &actions, nullptr, argument_pointers.data(),
+  const int spawned = posix_spawn(&process, argument_pointers[0], &actions, nullptr, argument_pointers.data(),
                                   environment_pointers.data());
   posix_spawn_file_actions_destroy(&actions);
-  EXPECT_EQ(spawned, 0) << SHOAL_BINARY;
+  EXPECT_EQ(spawned, 0) << arguments[0];
   Outcome outcome;
   int status = 0;
   if (spawned == 0 && ::waitpid(process, &status, 0) == process && WIFEXITED(status)) {

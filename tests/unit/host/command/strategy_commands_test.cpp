@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "shoal/allocation_json.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/host/command/client_commands.hpp"
 #include "tests/unit/host/http/fake_coordinator.hpp"
 
@@ -100,9 +101,9 @@ TEST_F(StrategyCommands, APlanThatCannotBeAppliedDoesNotSayToApplyIt) {
 }
 
 TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {
-  const std::string text =
-      text_of({"strategy", "plan", "aircraft", "fickle", "--module", SHOAL_MISBEHAVING_MODULE, "--set",
-               "does=prints", "--plan-timeout", "20s"});
+  const std::string text = text_of({"strategy", "plan", "aircraft", "fickle", "--module",
+                                    tests::in_build("test-modules/misbehaving.so"), "--set", "does=prints",
+                                    "--plan-timeout", "20s"});
   EXPECT_THAT(text, testing::StartsWith("plan 7 for aircraft: fickle (does=\"prints\")\n"));
   EXPECT_THAT(text, HasSubstr("0 B      it is this member's turn\n"));
   EXPECT_THAT(text, testing::EndsWith(".so, then shoal strategy use aircraft fickle with the same --set\n"));
@@ -114,14 +115,16 @@ TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {
 
 TEST_F(StrategyCommands, AFileWithTheTypesStrategyGetsTheTypesSettings) {
   coordinator_.plan.choice = {"fickle", {{"does", "\"throws\""}, {"old", "1"}}};
-  const Outcome failed = run({"strategy", "plan", "aircraft", "fickle", "--module", SHOAL_MISBEHAVING_MODULE,
-                              "--set", "old=null", "--plan-timeout", "20s"});
+  const Outcome failed =
+      run({"strategy", "plan", "aircraft", "fickle", "--module",
+           tests::in_build("test-modules/misbehaving.so"), "--set", "old=null", "--plan-timeout", "20s"});
   EXPECT_THAT(failed.err, HasSubstr("always throws"));
 }
 
 TEST_F(StrategyCommands, AFileThatFailsIsNamedAndItsViewIsSaved) {
-  const Outcome failed = run({"strategy", "plan", "aircraft", "throws", "--module", SHOAL_MISBEHAVING_MODULE,
-                              "--save", view_file_, "--plan-timeout", "20s"});
+  const Outcome failed =
+      run({"strategy", "plan", "aircraft", "throws", "--module",
+           tests::in_build("test-modules/misbehaving.so"), "--save", view_file_, "--plan-timeout", "20s"});
   EXPECT_EQ(std::pair(failed.exit_code, failed.out), std::pair(1, std::string()));
   EXPECT_THAT(failed.err, testing::ContainsRegex("strategy throws of .*misbehaving.so .* always throws"));
   EXPECT_EQ(saved_view(), coordinator_.plan.view);

@@ -24,5 +24,3 @@ shoal_test(test_unit_host_config LABEL unit
     type_settings_test.cpp
   LINKS shoal_config
 )
-target_compile_definitions(test_unit_host_config PRIVATE
-                           SHOAL_CONFIGS_DIRECTORY="${PROJECT_SOURCE_DIR}/configs")

@@ -16,11 +16,12 @@
 #include "host/config/quantity.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/toml_text.hpp"
+#include "tests/paths.hpp"
 
 namespace shoal::config {
 namespace {
 
-const std::filesystem::path configs_directory = SHOAL_CONFIGS_DIRECTORY;
+const std::filesystem::path configs_directory = tests::in_sources("configs");
 
 std::string reference_text() {
   std::ifstream stream(configs_directory / "reference.toml");

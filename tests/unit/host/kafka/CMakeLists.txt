@@ -20,5 +20,3 @@ shoal_test(unit_host_kafka_feed LABEL unit
     feed/csv_rows_test.cpp
     feed/feed_progress_test.cpp
   LINKS shoal_feed ZLIB::ZLIB)
-target_compile_definitions(unit_host_kafka_feed
-                           PRIVATE SHOAL_FLIGHTS="${PROJECT_SOURCE_DIR}/tests/data/flights-2013.csv.gz")

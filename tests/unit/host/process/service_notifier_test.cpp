@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "tests/paths.hpp"
 
 namespace shoal::process {
 namespace {
@@ -140,7 +141,7 @@ TEST_F(ServiceNotifierTest, WhatIsNotTakenIsSaidAgain) {
 }
 
 std::string unit_value(const std::string& key) {
-  std::ifstream file(SHOAL_SERVICE_UNIT);
+  std::ifstream file(tests::in_sources("configs/shoal.service"));
   for (std::string line; std::getline(file, line);) {
     if (line.starts_with(key + "=")) return line.substr(key.size() + 1);
   }

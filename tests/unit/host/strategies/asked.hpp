@@ -8,12 +8,13 @@
 
 #include "host/strategies/strategy_process.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
+#include "tests/paths.hpp"
 #include "tests/waiting.hpp"
 
 namespace shoal::strategies {
 
 inline constexpr std::int64_t long_timeout_ms = 60'000;
-inline const ProcessOptions test_process{SHOAL_STRATEGY_PROGRAM, long_timeout_ms};
+inline const ProcessOptions test_process{tests::in_build("strategy_program"), long_timeout_ms};
 
 // Two members, and four shards without a home.
 inline AllocationView four_shards() {

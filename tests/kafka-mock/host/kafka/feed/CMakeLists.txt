@@ -6,6 +6,3 @@ shoal_test(mock_host_kafka_feed LABEL kafka-mock TIMEOUT 120
            THREADED feed_csv_test.cpp mock_cluster_test.cpp mock_process.cpp topic_reader.cpp
            LINKS shoal_feed shoal_rdkafka)
 add_dependencies(mock_host_kafka_feed kafka_mock_cluster_process)
-target_compile_definitions(mock_host_kafka_feed PRIVATE
-  SHOAL_MOCK_CLUSTER_PROCESS="$<TARGET_FILE:kafka_mock_cluster_process>"
-  SHOAL_FLIGHTS="${PROJECT_SOURCE_DIR}/tests/data/flights-2013.csv.gz")

@@ -21,6 +21,7 @@
 
 #include "tests/kafka-mock/host/kafka/feed/mock_process.hpp"
 #include "tests/kafka-mock/host/kafka/feed/topic_reader.hpp"
+#include "tests/paths.hpp"
 #include "tests/sampling.hpp"
 
 namespace shoal::kafka {
@@ -44,7 +45,7 @@ class FeedCsv : public testing::Test {
 
   FeedOptions flights_to(const std::string& bootstrap_servers) const {
     FeedOptions options;
-    options.file = SHOAL_FLIGHTS;
+    options.file = tests::in_sources("tests/data/flights-2013.csv.gz");
     options.topic = "flights";
     options.key_column = "tailnum";
     options.bootstrap_servers = bootstrap_servers;

@@ -6,13 +6,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tests/paths.hpp"
+
 namespace shoal::kafka {
 
 MockProcess::MockProcess(const std::vector<std::pair<std::string, int>>& topics,
                          const std::string& bootstrap_name) {
   std::string pattern = testing::TempDir() + "shoal-mock-XXXXXX";
   directory_ = mkdtemp(pattern.data());
-  std::vector<std::string> words{SHOAL_MOCK_CLUSTER_PROCESS, (directory_ / bootstrap_name).string()};
+  std::vector<std::string> words{tests::in_build("kafka_mock_cluster_process"),
+                                 (directory_ / bootstrap_name).string()};
   for (const auto& [name, partition_count] : topics) {
     words.push_back(name);
     words.push_back(std::to_string(partition_count));

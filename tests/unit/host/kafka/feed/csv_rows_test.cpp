@@ -12,6 +12,7 @@
 #include <fstream>
 #include <limits>
 
+#include "tests/paths.hpp"
 #include "tests/sampling.hpp"
 
 namespace shoal::kafka {
@@ -146,7 +147,7 @@ TEST_F(CsvRowsTest, TextThatIsNotUtf8IsAnErrorWithFileAndLine) {
 }
 
 TEST_F(CsvRowsTest, TheYearsFlights) {
-  auto rows = CsvRows::open(SHOAL_FLIGHTS, "tailnum");
+  auto rows = CsvRows::open(tests::in_sources("tests/data/flights-2013.csv.gz"), "tailnum");
   ASSERT_TRUE(rows);
   std::uint64_t count = 0;
   std::uint64_t without_tailnum = 0;
