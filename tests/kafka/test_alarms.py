@@ -13,7 +13,7 @@ import topics
 from host_case import HostCase
 
 KEYS = 5_000  # more than a shard reads from the state store at once
-END_MS = 10**9
+END_MS = 10**8
 
 
 def module(version):
