@@ -15,6 +15,8 @@
 #include <type_traits>
 #include <vector>
 
+#include "tests/paths.hpp"
+
 namespace {
 
 #define ALIGNMENT_OF(type) alignof(type)
@@ -37,7 +39,6 @@ constexpr layout_row rows_as_cpp[] = {
 #define SHOAL_ABI_VALUE(name, number)
 #define SHOAL_ABI_NUMBER(name, number)
 #include "tests/abi/layout.inc"
-#include "tests/paths.hpp"
 
 std::string differences(std::span<const layout_row> rows) {
   std::ostringstream out;
