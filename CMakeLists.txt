@@ -97,6 +97,11 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 include(deploy/third_party/archives.cmake)
 include(deploy/third_party/librdkafka.cmake)
 
+# CMake also includes the header's source, which clang does not need, by a path that ccache leaves absolute.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
+endif()
+
 # shoal_cache_precompiled(TARGET SETTING): lets ccache cache a target that makes or uses a precompiled header.
 function(shoal_cache_precompiled target setting)
   if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache$" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
