@@ -17,7 +17,7 @@ constexpr std::chrono::days token_lifetime_max{3'650};
 constexpr const char* token_file_footer =
     "Hosts read the file again within 10 s of a change. Give all hosts the same file.";
 
-const std::filesystem::path& add_token_file(const Command& command, const std::string& doc) {
+const std::filesystem::path& add_token_file(const Command& command, const char* doc) {
   auto& file = command.state<std::filesystem::path>();
   command.option("--file", file, doc).required().not_empty();
   return file;

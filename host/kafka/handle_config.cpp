@@ -89,7 +89,7 @@ Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std
   SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   // Otherwise librdkafka's limits would count neither keys and headers, nor its own overhead.
   take_whole_batches(client.get());
-  return std::move(client);
+  return client;
 }
 
 }  // namespace shoal::kafka

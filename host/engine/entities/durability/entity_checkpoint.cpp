@@ -18,7 +18,7 @@ constexpr std::size_t free_block_bytes = 8;        // what skipping a free block
 constexpr std::size_t log_bytes_per_copy = 128;
 // Copies are negligible while they add at most this fraction to the time of the turns.
 constexpr std::size_t negligible_copies_divisor = 8;
-constexpr std::size_t sampled_states = 32;
+constexpr std::uint32_t sampled_states = 32;
 
 // The median, unlike the mean, is not raised by one huge state that happens to be in the sample.
 std::size_t median_snapshot_bytes(std::vector<std::size_t> sizes) {
