@@ -44,13 +44,20 @@ bool may_be_provided(const Basis& basis, const Document& next, const Discovery& 
 Result<void> check_no_source_is_ahead(const Basis& basis, const Document& next, const std::string& type) {
   const Document& newest = basis.newest().document;
   if (durable_table(newest, type) != nullptr) return success();
+  const auto feeds_type = [&](const Element& one) {
+    return one.kind == Kind::source && type_of(one) == type;
+  };
   const auto ahead = std::ranges::find_if(next.elements, [&](const Element& source) {
-    const Element* before = source.kind == Kind::source ? newest.find(Kind::source, source.name) : nullptr;
-    if (before == nullptr || type_of(*before) != type || type_of(source) != type) return false;
-    if (text_of(source, "lost_journal") != "hold") return false;
-    // Without a group, only the running hosts know where the source has stopped.
-    if (text_of(source, "offsets") != "group") return basis.types.contains(type);
-    return value_of(source, "group") == value_of(*before, "group");
+    if (!feeds_type(source) || text_of(source, "lost_journal") != "hold") return false;
+    return std::ranges::any_of(newest.elements, [&](const Element& before) {
+      if (!feeds_type(before)) return false;
+      if (before.name != source.name && value_of(before, "topics") != value_of(source, "topics"))
+        return false;
+      // Without a group, only the running hosts know where the source has stopped.
+      if (text_of(source, "offsets") != "group")
+        return before.name == source.name && basis.types.contains(type);
+      return value_of(source, "group") == value_of(before, "group");
+    });
   });
   if (ahead == next.elements.end()) return success();
   return error(ErrorCode::refused,

@@ -260,6 +260,9 @@ TEST_F(DefaultsTest, ARunningTypeNeedsThatChoiceWhateverItsKeysAre) {
   for (const std::string& rest : {durable + source_, durable + source_ + "start = 'earliest'\n",
                                   source_ + "offsets = 'none'\nstart = 'earliest'\n"})
     EXPECT_THAT(apply(rest), testing::HasSubstr("lost_journal = \"continue\"")) << rest;
+  std::string renamed = source_;
+  renamed.replace(renamed.find("trips"), 5, "rides");
+  EXPECT_THAT(apply(renamed), testing::HasSubstr("source 'rides' has read"));
   ASSERT_EQ(apply(durable + source_ + "lost_journal = 'continue'\n"), "");
   EXPECT_EQ(apply(durable + source_), "");
 }
