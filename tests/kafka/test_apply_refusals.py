@@ -68,6 +68,52 @@ class ApplyRefusals(HostCase):
         self.check_each_once(self.name)
         self.host.apply({**self.application, "sources": [*self.application["sources"], source]})
 
+    def check_becoming_durable(self, before, after):
+        """Each step of the refusal's advice is followed. The arguments are keys of the source."""
+        one = [(b"sum", b'{"by": 1}', 0)]
+        topic = f"{self.name}-ones"
+        topics.create(self.bootstrap, {topic: 1})
+        source = {"name": "ones", "topics": [topic], "type": "register", "message": "add", "group": topic}
+
+        def application(durability, **keys):
+            return {
+                "modules": [{"path": ECHO_MODULE}, {"path": DURABLE_MODULE}],
+                "types": {"register": {"durability": durability, "shards": 1}},
+                "sources": [*self.application["sources"], {**source, **before, **keys}],
+                "sinks": self.application["sinks"],
+            }
+
+        def wait_for_sum(wanted):
+            self.host.wait_equal(
+                wanted, lambda: self.host.ask("register", "sum", "look")[1].get("sum"), "sum"
+            )
+
+        self.produce(topic, one * 5)
+        self.host.apply(application("none"))
+        wait_for_sum(5)
+        name = after.get("name", "ones")
+        consents = ["--allow", "reset"] + (["--allow", "remove=ones"] if name != "ones" else [])
+        refusal = self.host.apply(application("state", **after), *consents, code=1)
+        self.assertRegex(refusal, f"type register becomes durable.*source '{name}'.*lost_journal")
+        wait_for_sum(5)
+        self.host.apply(application("state", **after, lost_journal="continue"), *consents)
+        self.produce(topic, one * 2)
+        wait_for_sum(2)
+        seek = re.search("'shoal (source seek [^']*)'", refusal)[1]
+        for command in (f"source pause {name}", seek, f"source resume {name}"):
+            code, *text = self.host.shoal(*command.split(), seconds=120)
+            self.assertEqual(0, code, text)
+        wait_for_sum(7)
+
+    def test_a_type_that_becomes_durable_needs_consent_to_skip_records(self):
+        self.check_becoming_durable({}, {})
+
+    def test_consent_to_skip_records_is_needed_without_a_group(self):
+        self.check_becoming_durable({"offsets": "none"}, {})
+
+    def test_consent_to_skip_records_is_needed_after_a_rename(self):
+        self.check_becoming_durable({}, {"name": "renamed"})
+
     def test_a_partitioner_is_never_guessed(self):
         topics.create(self.bootstrap, {"empty": 4, "keyed": 4})
         topics.produce(self.bootstrap, "keyed", records(100, b'{"by": 1}'), "consistent_random")
