@@ -125,6 +125,7 @@ class FakeConsumer final : public kafka::PartitionReader {
   explicit FakeConsumer(FakeTopic& topic) : topic_(topic) {}
 
   Result<std::vector<kafka::PartitionSlot>> assign(std::span<const kafka::PartitionStart> starts) override {
+    if (starts.empty()) return std::vector<kafka::PartitionSlot>();
     next_ = static_cast<std::size_t>(starts.front().offset.value);
     topic_.is_assigned = true;
     return std::vector<kafka::PartitionSlot>(1);
