@@ -13,7 +13,7 @@ namespace shoal::sim::deployments {
 namespace {
 
 TEST(DeploymentWorld, KeepsItsPromises) {
-  const std::uint64_t seeds = seed_count({.regular = 30, .sampled = 10});
+  const std::uint64_t seeds = seed_count({.regular = 30, .sampled = 16});
   Outcome total;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome outcome = run_world(seed);
@@ -93,7 +93,7 @@ TEST(DeploymentWorld, CatchesAStaleFileThatWins) {
 }
 
 TEST(DeploymentWorld, CatchesARolledBackFileThatIsAppliedAgain) {
-  expect_caught(Bug::forgotten_file, "the accepted file is applied again");
+  expect_caught(Bug::forgotten_file, "the accepted file is applied again", 11);
 }
 
 TEST(DeploymentWorld, CatchesASourceThatStartsBeforeItsMessageExists) {
@@ -109,7 +109,7 @@ TEST(DeploymentWorld, CatchesACrashThatIsForgotten) {
 }
 
 TEST(DeploymentWorld, CatchesAHostThatIsReadyBeforeItsTypesAreOpen) {
-  expect_caught(Bug::early_ready, "a host is ready before its types are open");
+  expect_caught(Bug::early_ready, "a host is ready before its types are open", 3);
 }
 
 TEST(DeploymentWorld, CatchesAConfiguredTypeThatIsNotFound) {
@@ -135,7 +135,7 @@ TEST(DeploymentWorld, CatchesAPromotionWithoutTraffic) {
 TEST(DeploymentWorld, CatchesAStepThatIsCutShort) { expect_caught(Bug::fast_clock, "a step is cut short"); }
 
 TEST(DeploymentWorld, CatchesAVersionThatIsRaisedInOneStep) {
-  expect_caught(Bug::raise_in_one_step, "a version is active beside a host that cannot read it", 22);
+  expect_caught(Bug::raise_in_one_step, "a version is active beside a host that cannot read it", 48);
 }
 
 TEST(DeploymentWorld, CatchesAHostThatSkipsTheMigration) {

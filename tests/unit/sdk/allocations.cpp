@@ -18,10 +18,14 @@ void reset_allocations() { current = {}; }
 
 }  // namespace shoal::tests
 
-void* operator new(std::size_t bytes) {
+// A sanitizer has its own version of each form, which must not meet the `operator delete` below.
+void* operator new(std::size_t bytes, const std::nothrow_t&) noexcept {
   ++current.count;
   current.bytes_max = std::max(current.bytes_max, bytes);
-  void* memory = std::malloc(bytes == 0 ? 1 : bytes);
+  return std::malloc(bytes == 0 ? 1 : bytes);
+}
+void* operator new(std::size_t bytes) {
+  void* memory = operator new(bytes, std::nothrow);
   if (memory == nullptr) throw std::bad_alloc();
   return memory;
 }
