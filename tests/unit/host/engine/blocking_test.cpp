@@ -94,9 +94,9 @@ TEST_F(BlockingTest, TurnsThatShareAWakeUpDoNotWaitForEachOther) {
   const auto first = gate("first");
   const auto second = gate("second");
   // The lane finds both messages in its inbox at once.
-  lane_of("a0").put([&](Lane&) {
-    tell("blocking/a0", first->command());
-    tell("blocking/b0", second->command());
+  lane_of("a0").put([this, to_first = first->command(), to_second = second->command()](Lane&) {
+    tell("blocking/a0", to_first);
+    tell("blocking/b0", to_second);
   });
   EXPECT_TRUE(first->is_reached() && second->is_reached());
 }
