@@ -198,7 +198,10 @@ std::optional<StoreMark> mark_of(LogShard shard, std::string_view value) {
     if (fields->number() != 0) rows.collection = fields->text();
     rows.count = fields->number();
   }
-  if (!fields->at_end()) mark.index = {fields->number(), Sequence(fields->number())};
+  if (!fields->at_end()) {
+    mark.index = {fields->number(), Sequence(fields->number())};
+    if (mark.index.definition == 0) return std::nullopt;
+  }
   if (!fields->ok() || !fields->at_end()) return std::nullopt;
   return mark;
 }

@@ -66,6 +66,14 @@ TEST(StoreCodecTest, AMarkIsReadAsItWasWritten) {
   expect_damaged(value, [](std::string_view bytes) { return mark_of(coded_shard, bytes).has_value(); });
 }
 
+TEST(StoreCodecTest, AMarksIndexNeedsADefinition) {
+  const std::string key = mark_key(coded_shard);
+  const std::string value = mark_value(coded_shard, {Epoch(1), OwnerId(2), Sequence(3), {}, {}});
+  const std::string fields(row_of(key, value).value());
+  EXPECT_EQ(mark_of(coded_shard, row_value(key, fields + "\1\2")).value().index, (IndexMark{1, Sequence(2)}));
+  EXPECT_FALSE(mark_of(coded_shard, row_value(key, fields + std::string("\0\2", 2))));
+}
+
 TEST(StoreCodecTest, AVersionIsReadAsItWasWritten) {
   const std::string value = version_value();
   EXPECT_TRUE(is_version(value));
