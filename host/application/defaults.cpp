@@ -51,8 +51,8 @@ Result<void> check_no_source_is_ahead(const Basis& basis, const Document& next, 
     if (!feeds_type(source) || text_of(source, "lost_journal") != "hold") return false;
     return std::ranges::any_of(newest.elements, [&](const Element& before) {
       if (!feeds_type(before)) return false;
-      if (before.name != source.name && value_of(before, "topics") != value_of(source, "topics"))
-        return false;
+      // Any source may be the successor of one that is removed.
+      if (before.name != source.name && next.find(Kind::source, before.name) != nullptr) return false;
       // Without a group, only the running hosts know where the source has stopped.
       if (text_of(source, "offsets") != "group")
         return before.name == source.name && basis.types.contains(type);

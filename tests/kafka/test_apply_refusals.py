@@ -114,6 +114,10 @@ class ApplyRefusals(HostCase):
     def test_consent_to_skip_records_is_needed_after_a_rename(self):
         self.check_becoming_durable({}, {"name": "renamed"})
 
+    def test_consent_to_skip_records_is_needed_after_a_rename_with_more_topics(self):
+        topics.create(self.bootstrap, {"added": 1})
+        self.check_becoming_durable({}, {"name": "renamed", "topics": ["added", f"{self.name}-ones"]})
+
     def test_a_partitioner_is_never_guessed(self):
         topics.create(self.bootstrap, {"empty": 4, "keyed": 4})
         topics.produce(self.bootstrap, "keyed", records(100, b'{"by": 1}'), "consistent_random")
